@@ -5,6 +5,7 @@ import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import type { RemoteSource } from "../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../repository/deployers/public.ts";
+import type { Hidden } from "../unit/hiding/public.ts";
 import { getRunVerdict, listReasonsNotChecked, listSentObjects } from "../unit/plan/public.ts";
 import type { ChangedFile, Plan } from "../unit/types/public.ts";
 import type { InputReadResult } from "./inputs/inputs.ts";
@@ -85,12 +86,12 @@ export interface CheckInputs extends InputReadResult {
 
 /** The plans of one command line. */
 export interface PlanRun {
-  readonly plans: readonly Plan[];
+  readonly plans: readonly Hidden<Plan>[];
   /**
    * The plans of units that the change does not touch, and that already had their problems in the base revision. They
    * affect neither the verdict nor the exit code.
    */
-  readonly preexisting?: readonly Plan[];
+  readonly preexisting?: readonly Hidden<Plan>[];
   /** What became of each changed file, if there is a base. */
   readonly changedFiles?: readonly ChangedFile[];
   /** A sentence that qualifies every result in the report, for example by saying that no cluster was queried. */

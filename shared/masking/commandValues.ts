@@ -2,7 +2,7 @@
 
 import { encodeUtf8 } from "../util/encoding.ts";
 import { judgeName, namesSecret, type Secrecy } from "./secretNames.ts";
-import { isHarmless, isSetting } from "./settingValues.ts";
+import { isHarmless, isSettingValue } from "./settingValues.ts";
 import { minSecretLength } from "./storedValues.ts";
 import { describeHiddenValue } from "./tokens.ts";
 
@@ -17,7 +17,7 @@ function judgeValueName(name: string): Secrecy {
  */
 export function mustHideSetValue(name: string, text: string, publicTexts: readonly string[]): boolean {
   if (isHarmless(text)) return false;
-  if (!isSetting(judgeValueName(name), text) || hideLogin(text) !== text) return true;
+  if (!isSettingValue(judgeValueName(name), text) || hideLogin(text) !== text) return true;
   return text.length >= minSecretLength && !publicTexts.some((publicText) => publicText.includes(text));
 }
 
@@ -29,7 +29,7 @@ export function looksSecret(name: string, text: string): boolean {
   const isRandom = (word: string): boolean => word.length >= minTokenLength && /\d/.test(word) && /[a-z]/i.test(word);
   const hasLogin = hideLogin(text) !== text || /:[^:@/]{1,200}@/.test(text);
   const hasSecretKey = hasKeys && text.split(/[^\w.-]+/).some((word) => namesSecret(judgeName("plain", word)));
-  return !isSetting(judgeValueName(name), text) || hasSecretKey || hasLogin || text.split(/[^\w+]/).some(isRandom);
+  return !isSettingValue(judgeValueName(name), text) || hasSecretKey || hasLogin || text.split(/[^\w+]/).some(isRandom);
 }
 
 const minTokenLength = 16;

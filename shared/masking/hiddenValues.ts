@@ -20,16 +20,33 @@ import {
   type Value,
   valueAt,
 } from "../fieldpath/value.ts";
+import type { Range } from "../manifest/model.ts";
 import { encodeBase64 } from "../util/encoding.ts";
+import { replaceFormerSecrets } from "./formerSecrets.ts";
 import { judgePath, mapTexts, maskLikelySecrets } from "./likelySecrets.ts";
 import { hasSecretKind } from "./maskSecret.ts";
 import { joinRanges } from "./ranges.ts";
 import { createTextSearch, createTokenSearch, type SecretSearch, withUrlDecoding } from "./secretSearch.ts";
+import type { LikelySecret } from "./secretsInText.ts";
 import { isPlainText } from "./settingValues.ts";
-import { type KeyedHashFunction, readMaskedByteLength } from "./tokens.ts";
+import { type KeyedHashFunction, maskLine, maskText, readMaskedByteLength } from "./tokens.ts";
 
-/** The secrets of some objects: texts whose names suggest one, and the tokens of Secrets' values. Not for output. */
-export type Secrets = readonly string[];
+/** The secrets of some objects, each as its text or as its token. Not for output. */
+export type Secrets = readonly {
+  readonly text: string;
+  /** Whether only its name suggests that it is one. */
+  readonly isByName: boolean;
+}[];
+
+export interface HidingOptions {
+  /** Shows what is hidden only by its name. */
+  readonly showsHidden?: true | undefined;
+}
+
+interface HiderOptions extends HidingOptions {
+  /** These are no secret although a Secret has them too, such as the name of a Service. */
+  readonly publicTexts?: ReadonlySet<string>;
+}
 
 /** Hides the values of one side. `path` leads from the object to the value. */
 export interface ValueHider {
@@ -39,6 +56,10 @@ export interface ValueHider {
   mask(value: Value, path: FieldPath, alsoHidden?: SecretSearch): Value;
   /** Lists the texts that `mask` hides, and the secrets within them. */
   list(value: Value | undefined, path: FieldPath): readonly string[];
+  /** Whether what the names suggest of a text is hidden. */
+  hides(secret: LikelySecret, text: string): boolean;
+  /** Lists those of the hidden texts that `showsHidden` would show. */
+  listByName(value: Value | undefined, path: FieldPath): readonly string[];
 }
 
 export interface Hiding {
@@ -56,24 +77,58 @@ export function collectSecrets(value: Value | undefined, path: FieldPath = []): 
     // The annotation has the values of the last apply, which other objects' records may still repeat.
     const lastApplied = stringAt(value, "metadata", "annotations", lastAppliedAnnotation) ?? "";
     const versions = [value, parseJson(lastApplied).value];
-    return versions.flatMap((one) => ["data", "stringData"].flatMap((key) => listScalarTexts(valueAt(one, key))));
+    const tokens = versions.flatMap((one) =>
+      ["data", "stringData"].flatMap((key) => listScalarTexts(valueAt(one, key))),
+    );
+    return tokens.map((text) => ({ text, isByName: false }));
   }
-  const words = new Set<string>();
+  const isByNameByWord = new Map<string, boolean>();
   mapTexts(value, judgePath(path), (text, likely) => {
-    for (const secret of likely) for (const word of secret.words) if (!isPlainText(word)) words.add(word);
+    for (const { words, isByName } of likely)
+      for (const word of words) isByNameByWord.set(word, isByName && isByNameByWord.get(word) !== false);
     return text;
   });
-  return [...words];
+  return [...isByNameByWord].map(([text, isByName]) => ({ text, isByName }));
 }
 
-/** `publicTexts` are no secret although a Secret has them too, such as the name of a Service. */
+/** What Helm's last release has may come from its stored values, which no flag shows. */
+export function markAsStored(secrets: Secrets): Secrets {
+  return secrets.map(({ text }) => ({ text, isByName: false }));
+}
+
+/** Collects what `former` has where `current` takes a variable from a Secret, or has one of `secrets`. */
+export function collectFormerSecrets(
+  former: Value,
+  current: Value,
+  secrets: Secrets,
+  digest: KeyedHashFunction,
+): Secrets {
+  const texts: string[] = [];
+  const collect = (text: string): string => {
+    texts.push(text);
+    return text;
+  };
+  // Few fields differ, so the search is made only when one does.
+  let search: SecretSearch | undefined;
+  replaceFormerSecrets(former, current, collect, (text) => {
+    search ??= createSearch(secrets, digest);
+    return search(text);
+  });
+  return texts.map((text) => ({ text, isByName: false }));
+}
+
+/** Masks what an earlier pod template had where the live one takes a variable from a Secret, however plain it is. */
+export function maskFormerTemplate(template: Value, live: Value, digest: KeyedHashFunction): Value {
+  return replaceFormerSecrets(template, valueAt(live, "spec", "template"), (text) => maskLine(text, digest));
+}
+
 export function decideHiding(
   secrets: Readonly<Record<"written" | "live", Secrets>>,
   digest: KeyedHashFunction,
-  publicTexts: ReadonlySet<string> = new Set(),
+  options: HiderOptions = {},
 ): Hiding {
-  const written = createHider(secrets.written, digest, publicTexts);
-  const live = createHider([...secrets.written, ...secrets.live], digest, publicTexts);
+  const written = createHider(secrets.written, digest, options);
+  const live = createHider([...secrets.written, ...secrets.live], digest, options);
   return {
     written,
     live,
@@ -82,37 +137,72 @@ export function decideHiding(
   };
 }
 
-/** The decision for objects of the cluster that are shown without any file. */
-export function decideLiveHiding(objects: readonly (Value | undefined)[], digest: KeyedHashFunction): ValueHider {
-  const names = new Set(objects.flatMap((object) => stringAt(object, "metadata", "name") ?? []));
+/** The decision for objects of the cluster that are shown without any file. `stored` are their releases' secrets. */
+export function decideLiveHiding(
+  objects: readonly (Value | undefined)[],
+  digest: KeyedHashFunction,
+  { stored = [], ...options }: HidingOptions & { readonly stored?: Secrets } = {},
+): ValueHider {
+  const publicTexts = new Set(objects.flatMap((object) => stringAt(object, "metadata", "name") ?? []));
   const secrets = objects.flatMap((object) => collectSecrets(object));
-  return createHider(secrets, digest, names);
+  return createHider([...secrets, ...stored], digest, { ...options, publicTexts });
 }
 
-function createHider(secrets: Secrets, digest: KeyedHashFunction, publicTexts: ReadonlySet<string>): ValueHider {
-  const isToken = (secret: string): boolean => readMaskedByteLength(secret) !== undefined;
-  const texts = secrets.filter((secret) => !isToken(secret) && !publicTexts.has(secret));
-  const searchTexts = createTextSearch(texts.flatMap((text) => [text, encodeBase64(text)]));
-  const searchTokens = createTokenSearch(secrets.filter(isToken), digest);
-  const search = withUrlDecoding((text) =>
-    [...searchTexts(text), ...searchTokens(text)].filter(({ start, end }) => !publicTexts.has(text.slice(start, end))),
-  );
+function createHider(secrets: Secrets, digest: KeyedHashFunction, options: HiderOptions): ValueHider {
+  const { showsHidden = false, publicTexts } = options;
+  const certainSecrets = secrets.filter(({ isByName }) => !isByName);
+  const search = createSearch(showsHidden ? certainSecrets : secrets, digest, publicTexts);
+  const certainTexts = new Set(certainSecrets.map(({ text }) => text));
+  // The search passes over plain texts, such as a Secret's value that is one short word.
+  const isCertain = (word: string): boolean =>
+    [word, maskText(word, digest), maskText(`${word}\n`, digest)].some((form) => certainTexts.has(form));
+  function isOnlyByName({ start, end, words, isByName }: LikelySecret, text: string): boolean {
+    return isByName && ![...words, ...(text.slice(start, end).match(/\w+/g) ?? [])].some(isCertain);
+  }
+  const hides: ValueHider["hides"] = (secret, text) => !showsHidden || !isOnlyByName(secret, text);
+  const findHidden = (text: string, likely: readonly LikelySecret[]): readonly Range[] => [
+    ...likely.filter((secret) => hides(secret, text)),
+    ...search(text),
+  ];
   return {
     search,
+    hides,
     mask: (value, path, alsoHidden) =>
-      maskLikelySecrets(value, path, digest, (text) => [...search(text), ...(alsoHidden?.(text) ?? [])]),
+      maskLikelySecrets(value, path, digest, (text, likely) => [
+        ...findHidden(text, likely),
+        ...(alsoHidden?.(text) ?? []),
+      ]),
     list(value, path) {
       const hiddenTexts = new Set<string>();
       mapTexts(value ?? null, judgePath(path), (text, likely) => {
-        for (const { words } of likely) for (const word of words) hiddenTexts.add(word);
-        for (const { start, end } of joinRanges([...likely, ...search(text)]))
+        for (const secret of likely) if (hides(secret, text)) for (const word of secret.words) hiddenTexts.add(word);
+        for (const { start, end } of joinRanges(findHidden(text, likely)))
           for (const line of text.slice(start, end).split("\n")) hiddenTexts.add(line.trim());
         return text;
       });
       hiddenTexts.delete("");
       return [...hiddenTexts];
     },
+    listByName(value, path) {
+      const parts: string[] = [];
+      mapTexts(showsHidden ? null : (value ?? null), judgePath(path), (text, likely) => {
+        for (const secret of likely) if (isOnlyByName(secret, text)) parts.push(text.slice(secret.start, secret.end));
+        return text;
+      });
+      return parts.flatMap((part) => part.split("\n").map((line) => line.trim())).filter((line) => line !== "");
+    },
   };
+}
+
+function createSearch(secrets: Secrets, digest: KeyedHashFunction, publicTexts?: ReadonlySet<string>): SecretSearch {
+  const all = [...new Set(secrets.map(({ text }) => text))];
+  const isToken = (secret: string): boolean => readMaskedByteLength(secret) !== undefined;
+  const texts = all.filter((secret) => !isToken(secret) && !isPlainText(secret) && !publicTexts?.has(secret));
+  const searchTexts = createTextSearch(texts.flatMap((text) => [text, encodeBase64(text)]));
+  const searchTokens = createTokenSearch(all.filter(isToken), digest);
+  return withUrlDecoding((text) =>
+    [...searchTexts(text), ...searchTokens(text)].filter(({ start, end }) => !publicTexts?.has(text.slice(start, end))),
+  );
 }
 
 /** Takes the masked live value for each part of `after` that equals the same part of `before`. */

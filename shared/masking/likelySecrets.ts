@@ -13,20 +13,21 @@ import { findCiphertexts } from "./objectDiffs.ts";
 import { replaceRanges } from "./ranges.ts";
 import { judgeEntry, judgeItem, judgeName, type Secrecy } from "./secretNames.ts";
 import { findSecretsInText, hasKeyedLines, type LikelySecret, withoutScheme } from "./secretsInText.ts";
-import { isHarmless, isSetting } from "./settingValues.ts";
+import { isHarmless, isSettingValue } from "./settingValues.ts";
 import { containsMaskToken, type KeyedHashFunction, maskLine, maskText, readMaskedByteLength } from "./tokens.ts";
 
-/** Replaces what the names suggest with tokens, and what `findOthers` finds. Returns the same instance if that is nothing. */
+/**
+ * Replaces what the names suggest with tokens, or what `findHidden` makes of that. Returns the same instance if that is
+ * nothing.
+ */
 export function maskLikelySecrets(
   value: Value,
   path: FieldPath,
   digest: KeyedHashFunction,
-  findOthers: (text: string) => readonly Range[] = () => [],
+  findHidden: (text: string, likely: readonly LikelySecret[]) => readonly Range[] = (_, likely) => likely,
 ): Value {
   return mapTexts(value, judgePath(path), (text, likely) =>
-    replaceRanges(text, [...likely, ...findOthers(text)], (part) =>
-      (part === text ? maskText : maskLine)(part, digest),
-    ),
+    replaceRanges(text, findHidden(text, likely), (part) => (part === text ? maskText : maskLine)(part, digest)),
   );
 }
 
@@ -77,7 +78,7 @@ export function findLikelySecrets(text: string, secrecy: Secrecy): readonly Like
   const inLines = findSecretsInText(text, isByLine ? secrecy : "plain");
   const ciphertexts = isByLine && inLines.length === 0 ? [] : findCiphertexts(text);
   if (ciphertexts.length > 0) return inLines.filter((secret) => !startsInOne(secret, ciphertexts));
-  if (isByLine || containsMaskToken(text) || isSetting(secrecy, text)) return inLines;
+  if (isByLine || containsMaskToken(text) || isSettingValue(secrecy, text)) return inLines;
   return [{ start: 0, end: text.length, words: [withoutScheme(text.trim())], isByName: true }, ...inLines];
 }
 

@@ -131,8 +131,8 @@ export function namesSecret(secrecy: Secrecy): boolean {
 export function judgeEntry(parent: Secrecy, key: string, readText: (key: string) => string | undefined): Secrecy {
   const secrecy = judgeName(parent, key === "value" ? (readText("name") ?? key) : key);
   if (key !== "key" || !namesSecret(secrecy)) return secrecy;
-  // A volume's item, a selector's term and a reference to a Secret name the key that they select.
-  const companions = ["path", "operator", ...(namesSecret(parent) ? ["name"] : [])];
+  // A pair, a volume's item, a selector's term and a reference to a Secret name the key that they select.
+  const companions = ["value", "path", "operator", ...(namesSecret(parent) ? ["name"] : [])];
   return companions.some((companion) => readText(companion) !== undefined) ? "related" : secrecy;
 }
 

@@ -4,8 +4,16 @@
  */
 
 import type { Range } from "../manifest/model.ts";
-import { judgeItem, judgeName, mayHaveSecretName, namesSecret, type Secrecy, suggestsSecret } from "./secretNames.ts";
-import { isHarmless, isReadable, isSetting, maxSettingLength } from "./settingValues.ts";
+import {
+  judgeEntry,
+  judgeItem,
+  judgeName,
+  mayHaveSecretName,
+  namesSecret,
+  type Secrecy,
+  suggestsSecret,
+} from "./secretNames.ts";
+import { isHarmless, isReadable, isSettingValue, maxSettingLength } from "./settingValues.ts";
 import { containsMaskToken } from "./tokens.ts";
 
 /** A part of a text that is hidden. */
@@ -38,17 +46,23 @@ export function findSecretsInText(text: string, secrecy: Secrecy): readonly Like
   const findNamedValues = createNamedValueSearch();
   let isInPemBlock = false;
   let previousItem: string | undefined;
-  for (const { 0: rawLine, index: offset } of text.matchAll(/[^\n]+/g)) {
+  const lines = [...text.matchAll(/[^\n]+/g)].flatMap(({ 0: rawLine, index }) => {
     const line = rawLine.trimEnd();
-    if (line === "") continue;
+    return line === "" ? [] : { line, offset: index, ...readLineStart(line) };
+  });
+  for (const [index, { line, offset, indentation, column, key, valueStart }] of lines.entries()) {
     if (line.includes("-----")) isInPemBlock = !line.includes("-----END") && pemStartPattern.test(line);
-    const { indentation, column, key, valueStart } = readLineStart(line);
     const isItem = column > indentation;
     const isInside = (block: Block): boolean =>
       indentation > block.column || (indentation === block.column && isItem && block.takesItems);
     while (blocks.length > 0 && !blocks.slice(-1).every(isInside)) blocks.pop();
     const parent = blocks.at(-1)?.secrecy ?? secrecy;
-    const judged = key === undefined ? judgeItem(parent, isItem && previousItem) : judgeName(parent, key);
+    // Of the other entries of a map, only the one on the next line is known.
+    const next = lines[index + 1];
+    const readNeighbour = (name: string): string | undefined =>
+      next?.key === name && next.indentation === column && key === "key" ? next.line.slice(next.valueStart) : undefined;
+    const judged =
+      key === undefined ? judgeItem(parent, isItem && previousItem) : judgeEntry(parent, key, readNeighbour);
     previousItem = isItem ? line.slice(column).replaceAll(/["']/g, "") : undefined;
     const own = judged === "opaque" ? "plain" : judged;
     const others = findNamedValues(line, column).filter(
@@ -111,7 +125,7 @@ function startsSetting(line: string, start: number, secrecy: Secrecy): boolean {
   if (/^(?:[|>][+-]?|[{}[\](),;]{1,4}|---)$/.test(rest)) return true;
   const end = rest.search(valueEndPattern);
   const value = end <= 0 ? rest : rest.slice(0, end);
-  return isSetting(secrecy, value) || isSetting(secrecy, value.replace(/^["']|(?<=\w)["' }\])]{1,9}$/g, ""));
+  return isSettingValue(secrecy, value) || isSettingValue(secrecy, value.replace(/^["']|(?<=\w)["' }\])]{1,9}$/g, ""));
 }
 
 /** After a scheme and a user, a password may hold "/" and ":" too. Digits before a path are a port. */

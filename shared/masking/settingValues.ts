@@ -29,7 +29,7 @@ const switchPattern =
 const measurePattern =
   /^(?:\d{1,6}(?:\.\d{1,3})?(?: ?(?:[kKMGT]i?[Bb]?|%|[nuµm]?s|[mhdwy]|(?:sec|second|min|minute|hour|day|week)s?))){1,3}$|^PT?(?:\d{1,4}[DHMS]T?){1,4}$/;
 
-export function isSetting(secrecy: Secrecy, text: string): boolean {
+export function isSettingValue(secrecy: Secrecy, text: string): boolean {
   if (!suggestsSecret(secrecy) || isHarmless(text)) return true;
   const value = unquote(text.trim());
   if (secrecy === "password" || value.length > maxSettingLength) return false;

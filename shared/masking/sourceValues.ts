@@ -6,6 +6,7 @@
 import { parseDocumentTrees, splitDocuments } from "../manifest/documents.ts";
 import { type Range, shiftRange } from "../manifest/model.ts";
 import { resolveAlias, type ScalarNode, type YamlNode } from "../yaml/node.ts";
+import type { ValueHider } from "./hiddenValues.ts";
 import { findLikelySecrets } from "./likelySecrets.ts";
 import { createQuoteSearch } from "./quotedValues.ts";
 import { replaceWithDots } from "./ranges.ts";
@@ -17,6 +18,7 @@ import { isPlainText } from "./settingValues.ts";
 export type SourceRedactor = (text: string, formerText?: string) => string;
 
 export interface SourceSecrets {
+  readonly hides: ValueHider["hides"];
   readonly inAnyLine: SecretSearch;
   /** Finds the values of the cluster, which only an edit can have brought into the file. */
   readonly inNewLine: SecretSearch;
@@ -27,14 +29,19 @@ export interface SourceSecrets {
   readonly outsideManifest: SecretSearch;
 }
 
-export function createSourceRedactor({ inAnyLine, inNewLine, outsideManifest }: SourceSecrets): SourceRedactor {
+type NamedSearch = (text: string, secrecy: Secrecy) => readonly Range[];
+
+export function createSourceRedactor({ hides, inAnyLine, inNewLine, outsideManifest }: SourceSecrets): SourceRedactor {
+  const find: NamedSearch = (text, secrecy) => findLikelySecrets(text, secrecy).filter((secret) => hides(secret, text));
   function findInDocument(text: string): readonly Range[] {
     const { roots, error, hasTemplateSyntax } = parseDocumentTrees(text);
     const trees = error === undefined && !hasTemplateSyntax ? roots : [];
     const isManifest = trees.length > 0 && trees.every((root) => findText(root, "apiVersion") !== undefined);
-    const ranges = isManifest ? [] : [...outsideManifest(text)];
-    for (const root of trees) findInNode(text, root, "plain", (range) => ranges.push(range));
-    return [...ranges, ...findInComments(text)];
+    return [
+      ...(isManifest ? [] : outsideManifest(text)),
+      ...trees.flatMap((root) => findInNode(text, root, "plain", find)),
+      ...findInComments(text, find),
+    ];
   }
   return (text, formerText = text) => {
     let end = 0;
@@ -52,27 +59,29 @@ export function createSourceRedactor({ inAnyLine, inNewLine, outsideManifest }: 
 }
 
 /** A setting that is commented out keeps its value. A sentence that only speaks of a secret is left readable. */
-function findInComments(text: string): readonly Range[] {
+function findInComments(text: string, find: NamedSearch): readonly Range[] {
   return [...text.matchAll(/(?<!\S)#[ \t#-]{0,40}[\w.-]{1,200}[:=].*/g)].flatMap(({ 0: comment, index }) =>
-    findLikelySecrets(comment, "plain").map((range) => shiftRange(range, index)),
+    find(comment, "plain").map((range) => shiftRange(range, index)),
   );
 }
 
-function findInNode(text: string, node: YamlNode, secrecy: Secrecy, report: (range: Range) => void): void {
+function findInNode(text: string, node: YamlNode, secrecy: Secrecy, find: NamedSearch): readonly Range[] {
   const target = resolveAlias(node);
   if (target.kind === "scalar") {
+    if (node !== target && secrecy === "plain") return [];
     const { start, end } = findContent(text, target);
-    if (node === target || secrecy !== "plain")
-      for (const range of findLikelySecrets(text.slice(start, end), secrecy)) report(shiftRange(range, start));
-  } else if (node.kind === "list")
-    for (const [index, { value }] of node.entries.entries())
-      findInNode(text, value, judgeItem(secrecy, getText(node.entries[index - 1]?.value)), report);
-  else if (node.kind === "map") {
-    for (const { key, value } of node.entries) {
-      const own = judgeEntry(secrecy, getText(key) ?? "", (other) => findText(node, other));
-      findInNode(text, value, own, report);
-    }
+    return find(text.slice(start, end), secrecy).map((range) => shiftRange(range, start));
   }
+  if (node.kind === "list")
+    return node.entries.flatMap(({ value }, index) =>
+      findInNode(text, value, judgeItem(secrecy, getText(node.entries[index - 1]?.value)), find),
+    );
+  if (node.kind !== "map") return [];
+  const textsByKey = new Map(node.entries.map(({ key, value }) => [getText(key), getText(value)]));
+  const readText = (key: string): string | undefined => textsByKey.get(key);
+  return node.entries.flatMap(({ key, value }) =>
+    findInNode(text, value, judgeEntry(secrecy, getText(key) ?? "", readText), find),
+  );
 }
 
 /** A scalar without its quotes or the header of its block. */

@@ -1,7 +1,7 @@
 /** The hover's words on when a field's own value changed, which the workload's rollouts tell. */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { decideLiveHiding } from "../../../shared/masking/hiddenValues.ts";
+import { decideLiveHiding, maskFormerTemplate } from "../../../shared/masking/hiddenValues.ts";
 import { findLastChange, isInRevisions } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
 import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import type { FateContext } from "../../../shared/ownership/wording/fieldFate.ts";
@@ -26,7 +26,11 @@ interface ChangeContext extends FateContext {
 export function findChangeNote(context: ChangeContext, path: FieldPath): ChangeNote | undefined {
   const { live, kind, now, rollouts = [], isPrivateValue } = context;
   if (!isInRevisions(live.object, path, kind.type)) return undefined;
-  const change = findLastChange(live, rollouts, path, kind.type);
+  const maskedRollouts = rollouts.map((rollout) => ({
+    ...rollout,
+    template: maskFormerTemplate(rollout.template, live.object, hashWithProcessKey),
+  }));
+  const change = findLastChange(live, maskedRollouts, path, kind.type);
   if (change === undefined) return {};
   const isPrivate = change.formerValue !== undefined && isPrivateValue?.(change.path, change.formerValue);
   const { mask } = decideLiveHiding([live.object, ...rollouts.map(({ template }) => template)], hashWithProcessKey);

@@ -1,15 +1,17 @@
 /** `explain`: the editor's Explain Apply Error, for a text on stdin. */
+
 import { fileURLToPath } from "node:url";
 import { createErrorExplainer, noErrorRecognizedMessage } from "../../commit/explain/explainErrors.ts";
 import { decodeText } from "../../io/files/public.ts";
 import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
+import { hidingFlags } from "../flags/hidingFlags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { exitCodes } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 
-const sourceFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags);
+const sourceFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags, hidingFlags);
 
 export const explainCommand: CliCommand<{ readonly sources: CheckOptions | undefined }> = {
   name: "explain",

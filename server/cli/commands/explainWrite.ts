@@ -1,5 +1,6 @@
 /** The `explain-write` command: predicts how a write request would change a live object and its field ownership. */
 
+import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import { hideWrite } from "../../unit/hiding/public.ts";
 import { parseRequestBody } from "../../unit/queries/public.ts";
@@ -7,6 +8,7 @@ import { failWith } from "../exitCode.ts";
 import type { CheckOptions, ClusterFlags } from "../flags/arguments.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags/flags.ts";
+import { hidingFlags } from "../flags/hidingFlags.ts";
 import { readInputs } from "../inputs/inputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import {
@@ -21,6 +23,7 @@ import { formatWriteReport } from "../reports/writeReport.ts";
 interface ExplainWriteOptions
   extends ClusterFlags,
     ReleaseReadFlags,
+    HidingOptions,
     Pick<CheckOptions, "output">,
     Omit<WriteRequest, "body" | "manager"> {
   /** The target, such as "deployment/web"; undefined if the body names it. */
@@ -31,7 +34,13 @@ interface ExplainWriteOptions
   readonly manager: string | undefined;
 }
 
-const sharedFlags = combineFlags(managerFlags, clusterFlags, releaseReadFlags, createOutputFlags("text", "json"));
+const sharedFlags = combineFlags(
+  managerFlags,
+  clusterFlags,
+  releaseReadFlags,
+  hidingFlags,
+  createOutputFlags("text", "json"),
+);
 
 const patchTypes = ["strategic", "merge", "json", "apply"] as const;
 const subresources = ["status", "scale"] as const;
@@ -109,7 +118,9 @@ async function runExplainWrite(options: ExplainWriteOptions, environment: CliEnv
     const explainedWrite = await session.explainWriteAt(stubManifestUri, 0, { how, subresource, force, manager, text });
     if ("problem" in explainedWrite) return failWith(environment, explainedWrite.problem, exitCodes.unreachable);
     const { snapshot, explanation } = explainedWrite;
-    environment.stdout(formatWriteReport({ snapshot, explanation: hideWrite(snapshot, explanation) }, options));
+    environment.stdout(
+      formatWriteReport({ snapshot, explanation: hideWrite(snapshot, explanation, options) }, options),
+    );
     return explanation.refusal === undefined ? exitCodes.clean : exitCodes.findings;
   } finally {
     session.dispose();

@@ -2,6 +2,7 @@
  * The `fix` command: the CLI version of the editor's "Fix all" and "Remove Fields I Don't Own". It also writes live
  * values back. It prints a diff, and edits the files with `--write`.
  */
+
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
@@ -15,6 +16,7 @@ import { describeCommandsToRunFirst, describeUnitOutcomes, describeUnownedFields
 import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
+import { hidingFlags } from "../flags/hidingFlags.ts";
 import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { printLine, shouldUseColor } from "../terminal/printable.ts";
@@ -28,7 +30,7 @@ interface FixOptions extends CheckOptions {
   readonly writesFiles: boolean;
 }
 
-const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags, colorFlags);
+const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags, colorFlags, hidingFlags);
 
 export const fixCommand: CliCommand<FixOptions> = {
   name: "fix",

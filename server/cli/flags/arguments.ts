@@ -2,6 +2,7 @@
 
 import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
 import type { applyMethods } from "../../../shared/manifest/pathRules.ts";
+import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
 import type { Severity } from "../../../shared/ownership/model/finding.ts";
 import type { Impersonation } from "../../io/cluster/config/impersonation.ts";
 import type { HelmCapabilities } from "../../io/cluster/ports.ts";
@@ -26,7 +27,7 @@ export interface ClusterFlags {
 }
 
 /** The options of `check`. */
-export interface CheckOptions extends ClusterFlags {
+export interface CheckOptions extends ClusterFlags, HidingOptions {
   /** Files, folders and `-` for stdin, in the order given. */
   readonly inputs: readonly string[];
   readonly recursive: boolean;

@@ -1,4 +1,5 @@
 /** The flags by which a pipeline selects units, and all flags that `check` and `diff` share. */
+
 import { isScopeName, scopeNameHint } from "../../../shared/manifest/gapCause.ts";
 import type { CheckOptions } from "./arguments.ts";
 import {
@@ -11,6 +12,7 @@ import {
   strictFlags,
 } from "./flagGroups.ts";
 import { combineFlags, type FlagGroup, type ParsedFlags, putInSection, UsageError } from "./flags.ts";
+import { hidingFlags } from "./hidingFlags.ts";
 
 const failOnLevels = ["error", "data-loss", "warning", "information", "hint", "never"] as const;
 
@@ -121,6 +123,7 @@ export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(
   colorFlags,
   fullCommandFlags,
   verboseFlags,
+  hidingFlags,
   strictFlags,
   ciFlags,
 );

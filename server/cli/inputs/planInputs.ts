@@ -11,7 +11,7 @@ import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } fro
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
 import type { RenderCaches } from "../../repository/catalog/public.ts";
 import { describeOnlyRelease, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
-import { hidePlan } from "../../unit/hiding/public.ts";
+import { type Hidden, hidePlan } from "../../unit/hiding/public.ts";
 import {
   countActions,
   formatUnitCounts,
@@ -66,7 +66,7 @@ export interface PlanRequest extends PlanOptions {
   /**
    * Called with each plan as it arrives. The returned plan is stored instead, so that large parts can be dropped early.
    */
-  readonly transformPlan?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
+  readonly transformPlan?: (plan: Hidden<Plan>, getFileName: PlanRun["getFileName"]) => Plan;
 }
 
 const largeRunFileCount = 2_000;
@@ -124,7 +124,10 @@ async function planAgainstLiveSource(
     { inputs: [], problems: savedLiveFiles.problems },
     { ...options, live: undefined, allowsProjectConfigContext: true },
     { ...environment, cluster: async () => createReplayCluster(savedCluster, savedClusterFile.name) },
-    { ...request, transformPlan: (plan, getFileName) => transformPlan(filterMaskedObjects(plan), getFileName) },
+    {
+      ...request,
+      transformPlan: (plan, getFileName) => transformPlan({ ...plan, ...filterMaskedObjects(plan) }, getFileName),
+    },
   );
 }
 
@@ -213,9 +216,9 @@ async function planWithSavedLiveFiles(
     const plan = addKubectlConditions(addNewerFlagsGap(addKubercGap(analyzedPlan), deployCommand), deployCommand);
     return request.isForReport ? service.applyScope(plan, options.outOfScope) : plan;
   };
-  const plans: Plan[] = [];
-  const unaffectedPlans: Plan[] = [];
-  const plansOfOldFindings: Plan[] = [];
+  const plans: Hidden<Plan>[] = [];
+  const unaffectedPlans: Hidden<Plan>[] = [];
+  const plansOfOldFindings: Hidden<Plan>[] = [];
   let changedFiles: readonly ChangedFile[] = [];
   const caveat = base?.isSimulated ? { caveat: describeSimulation(base.name) } : {};
   try {
@@ -241,9 +244,9 @@ async function planWithSavedLiveFiles(
       ...planOptions,
       ...(subject.isReleaseGuessed && { states: true }),
     })) {
-      const plan = hidePlan(analyzedPlan);
+      const plan = hidePlan(analyzedPlan, options);
       if (plan.isUnaffected) {
-        unaffectedPlans.push(applyScope(plan));
+        unaffectedPlans.push({ ...plan, ...applyScope(plan) });
         continue;
       }
       const isRequestedUnit =
@@ -292,12 +295,12 @@ async function planWithSavedLiveFiles(
       const [changePlan, oldFindings] = splitPreexisting(
         applyScope(request.transformPlan?.(plan, getFileName) ?? plan),
       );
-      plans.push(changePlan);
-      if (oldFindings !== undefined) plansOfOldFindings.push(oldFindings);
+      plans.push({ ...plan, ...changePlan });
+      if (oldFindings !== undefined) plansOfOldFindings.push({ ...plan, ...oldFindings });
     }
     for (const plan of planRefusedInputs(refused, plans, repositoryRoots, base?.revision))
       if (isInShard(plan.unit, options.shard) && (!plan.isUnaffected || base?.keepsUnaffected))
-        (plan.isUnaffected ? unaffectedPlans : plans).push(applyScope(plan));
+        (plan.isUnaffected ? unaffectedPlans : plans).push(hidePlan(applyScope(plan)));
     if (base !== undefined && request.isForReport) {
       const { outOfScope: accepted, shard } = options;
       const allFiles = await service.accountForFiles({

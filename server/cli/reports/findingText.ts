@@ -15,6 +15,7 @@ import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
+import type { HiddenFinding } from "../../unit/hiding/public.ts";
 import { describeUnit, type FindingOccurrence, getSubject } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
@@ -81,12 +82,23 @@ export function createFindingPrinter(
   };
 }
 
-function getBlockKey(finding: PlanFinding, printer: Printer): string {
+function getBlockKey(finding: HiddenFinding, printer: Printer): string {
   const { code, severity, verdict, isDeferred, managers, advice, warnings, command, notes = [] } = finding;
   const commandText = command && (pointToCommand(command, printer) ?? command.line);
   const managerNames = managers.map(({ manager }) => manager);
   const isOld = notes.includes(oldErrorNote);
-  return JSON.stringify([code, severity, verdict, isDeferred, managerNames, advice, warnings, commandText, isOld]);
+  return JSON.stringify([
+    code,
+    severity,
+    verdict,
+    isDeferred,
+    managerNames,
+    advice,
+    warnings,
+    commandText,
+    isOld,
+    finding.isHiddenByName,
+  ]);
 }
 
 function formatFindingGroup(printer: Printer, [first, ...repeats]: FindingGroup): readonly string[] {
@@ -177,10 +189,18 @@ function formatHeading(
 }
 
 function formatHelp(printer: Printer, finding: PlanFinding, label: string): readonly string[] {
-  const helps = [describeAdvice(printer, finding), finding.command && describeCommand(printer, finding.command)];
+  const helps = [
+    describeAdvice(printer, finding),
+    finding.command && describeCommand(printer, finding.command),
+    describeHiddenChoice(finding),
+  ];
   return helps
     .filter((help) => help !== undefined)
     .map((help, index) => `  ${printer.styles.strong(index === 0 ? label : "help:")} ${sanitizeLine(help)}`);
+}
+
+function describeHiddenChoice({ isHiddenByName }: HiddenFinding): string | undefined {
+  return isHiddenByName && "Add --show-hidden to see what its name hides";
 }
 
 /** A warning about the whole apply is printed once. */

@@ -13,6 +13,7 @@ import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts"
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "../../repository/deployers/public.ts";
+import type { Hidden } from "../../unit/hiding/public.ts";
 import {
   type ActionCounts,
   countActions,
@@ -212,7 +213,7 @@ function toJsonChangedFile(
   };
 }
 
-function toJsonProblems(run: PlanRun, plan: Plan): JsonPreexistingProblems {
+function toJsonProblems(run: PlanRun, plan: Hidden<Plan>): JsonPreexistingProblems {
   const { findings, leftOut } = buildJsonReport({ ...run, plans: [plan], preexisting: [], changedFiles: [] });
   const { id, name, notChecked } = toJsonUnit(run, plan);
   const objectGaps = plan.objects.flatMap((object) =>

@@ -12,7 +12,7 @@ interface OldGap extends Pick<Gap, "cause"> {
   readonly plan: Plan;
 }
 
-export function withoutOldGaps(plans: readonly Plan[]): readonly Plan[] {
+export function withoutOldGaps<Shown extends Plan>(plans: readonly Shown[]): readonly Shown[] {
   return plans.map((plan) => ({ ...plan, gaps: plan.gaps.filter(({ isPreexisting }) => !isPreexisting) }));
 }
 

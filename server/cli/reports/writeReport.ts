@@ -2,6 +2,7 @@
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { describeChangedFields, type WriteExplanation } from "../../checks/printers/public.ts";
+import type { Hidden } from "../../unit/hiding/public.ts";
 import type { ExplainedWrite } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
@@ -36,7 +37,10 @@ export interface JsonWriteReport {
   readonly next: readonly string[];
 }
 
-export function formatWriteReport(predictedWrite: PredictedWrite, { output }: Pick<CheckOptions, "output">): string {
+export function formatWriteReport(
+  predictedWrite: PredictedWrite & { readonly explanation: Hidden<WriteExplanation> },
+  { output }: Pick<CheckOptions, "output">,
+): string {
   return output === "json"
     ? `${printSafeJson(toJsonWriteReport(predictedWrite))}\n`
     : `${formatWriteLines(predictedWrite).map(sanitizeLine).join("\n")}\n`;

@@ -10,6 +10,7 @@ import { scopeFlags } from "../flags/ciFlags.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
 import type { FlagGroup } from "../flags/flags.ts";
 import { combineFlags, type ParsedFlags } from "../flags/flags.ts";
+import { hidingFlags } from "../flags/hidingFlags.ts";
 import type { PlanRun } from "../model.ts";
 import { isAdoptedPlan, printAdoptionSteps } from "../reports/adoptedReleases.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
@@ -81,6 +82,7 @@ const repeatableFlags: readonly string[] = [
   "released",
   "read-release",
   "out-of-scope",
+  "show-hidden",
 ];
 
 /** The `resolve` command with the inputs of this command line; undefined if they cannot be repeated. */
@@ -108,4 +110,5 @@ export const resolveInputFlags: FlagGroup<Omit<CheckOptions, "output" | "color" 
   managerFlags,
   applyMethodFlags,
   scopeFlags,
+  hidingFlags,
 );

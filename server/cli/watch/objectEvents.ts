@@ -3,7 +3,13 @@
  * Invariant: it keeps only the last version, whose Secret values are masked, and the texts to hide.
  */
 
-import { collectSecrets, decideHiding, type Secrets } from "../../../shared/masking/hiddenValues.ts";
+import {
+  collectFormerSecrets,
+  collectSecrets,
+  decideHiding,
+  type HidingOptions,
+  type Secrets,
+} from "../../../shared/masking/hiddenValues.ts";
 import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
@@ -31,7 +37,7 @@ export interface ObjectEventReader {
 
 const maxSecrets = 10_000;
 
-export function createObjectEventReader(type: SchemaType): ObjectEventReader {
+export function createObjectEventReader(type: SchemaType, { showsHidden }: HidingOptions = {}): ObjectEventReader {
   let last: LiveLookupResult | undefined;
   let mayHaveSkipped = false;
   let trackFights = createFightTracker();
@@ -39,9 +45,15 @@ export function createObjectEventReader(type: SchemaType): ObjectEventReader {
 
   /** Both versions hide the same texts, or hiding would look like a change. A former secret stays hidden. */
   function hideValues(versions: readonly [LiveObject, LiveObject]): readonly [LiveObject, LiveObject] {
-    const newSecrets = versions.flatMap(({ object }) => collectSecrets(object));
-    secrets = [...new Set([...newSecrets, ...secrets])].slice(0, maxSecrets);
-    const { live } = decideHiding({ written: [], live: secrets }, hashWithProcessKey);
+    const newSecrets = [
+      ...versions.flatMap(({ object }) => collectSecrets(object)),
+      ...collectFormerSecrets(versions[0].object, versions[1].object, [], hashWithProcessKey),
+    ];
+    const secretsById = new Map(
+      [...newSecrets, ...secrets].map((secret) => [`${secret.isByName} ${secret.text}`, secret]),
+    );
+    secrets = [...secretsById.values()].slice(0, maxSecrets);
+    const { live } = decideHiding({ written: [], live: secrets }, hashWithProcessKey, { showsHidden });
     const hide = (version: LiveObject): LiveObject => ({ ...version, object: live.mask(version.object, []) });
     return [hide(versions[0]), hide(versions[1])];
   }

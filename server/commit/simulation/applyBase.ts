@@ -232,6 +232,7 @@ function storeRelease(
   return {
     manifest: manifests.map(({ value }) => `---\n${printJson(value)}\n`).join(""),
     ...(isServerSide && { isServerSide }),
+    secrets: rendering.chartSecrets,
     values: noValues,
   };
 }

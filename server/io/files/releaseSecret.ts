@@ -1,9 +1,13 @@
 /** Decodes the Secrets in which Helm stores a release, whether they were read from the cluster or saved to a file. */
+
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { asMap, stringAt, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import { collectChartSecrets } from "../../../shared/masking/chartSecrets.ts";
+import type { Secrets } from "../../../shared/masking/hiddenValues.ts";
 import type { ReleaseRun } from "../../../shared/ownership/model/origin.ts";
+import { hashWithProcessKey } from "./processDigest.ts";
 import { readStoredChart, type StoredChart } from "./storedChart.ts";
 
 /** What Helm stores of a revision, including Secret values. */
@@ -12,6 +16,8 @@ export interface StoredRelease {
   /** Set if the release's `apply_method` is `ssa` (server-side apply). Helm 3 doesn't record an apply method. */
   readonly isServerSide?: true;
   readonly run?: ReleaseRun | undefined;
+  /** The tokens of the values whose name suggests a secret. */
+  readonly secrets?: Secrets | undefined;
   /** The newest revision, if that is a later one. It gives the next upgrade its method and its number. */
   readonly laterRevision?: { readonly number: number; readonly isServerSide: boolean };
   /** The release's Helm values, which may contain secrets. Present only if the query set `withValues`. */
@@ -86,8 +92,10 @@ export async function decodeReleaseSecret(
   const isEmpty = valueAt(release, "manifest") === undefined && stringAt(release, "name") !== undefined;
   const manifest = isEmpty ? "" : stringAt(release, "manifest");
   if (manifest === undefined) return undefined;
+  const secrets = collectChartSecrets([valueAt(release, "config") ?? null], hashWithProcessKey);
   return {
     manifest,
+    ...(secrets.length > 0 && { secrets }),
     run: readRun(release),
     ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }),
     ...(withValues && {

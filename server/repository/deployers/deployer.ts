@@ -4,6 +4,7 @@
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
+import type { Secrets } from "../../../shared/masking/hiddenValues.ts";
 import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { AppliedRevisions } from "../../../shared/ownership/model/history.ts";
 import type { LastRun, ReleaseRun } from "../../../shared/ownership/model/origin.ts";
@@ -365,6 +366,8 @@ export interface LastHelmRelease {
   /** The run that made this revision, if the release's Secret was read. */
   readonly run?: ReleaseRun | undefined;
   readonly readAt?: number;
+  /** The tokens of the stored values whose name suggests a secret. */
+  readonly secrets?: Secrets;
   readonly objectKeys: readonly ObjectKey[];
   findManifest(key: ObjectKey): Value | undefined;
 }

@@ -164,6 +164,7 @@ function readToolUnit(
     applier,
     policy,
     released: config.lastRelease?.findManifest(key),
+    storedSecrets: config.lastRelease?.secrets,
     lastRun: isGuess || listsObject === false ? undefined : findLastRun(deployer, config),
     listsObject: isGuess ? undefined : listsObject,
     isMarked: source !== undefined && !isGuess && !isKnownAbsent(deployer, source, records),

@@ -7,6 +7,7 @@ import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
+import type { Secrets } from "../../../shared/masking/hiddenValues.ts";
 import type { PrivateInput } from "../../../shared/masking/privateInputs.ts";
 import type { FieldSelector } from "../../../shared/ownership/model/fieldSelector.ts";
 import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
@@ -33,6 +34,8 @@ export interface Rendering {
   readonly privateInputs?: readonly PrivateInput[];
   /** Recognizes the values of `--set` flags and of the last release, which no edit may copy into a file either. */
   readonly passedValues?: Pick<PrivateInput, "name" | "isCopiedBy">;
+  /** The tokens of a chart's values whose name suggests a secret. */
+  readonly chartSecrets?: Secrets;
   /** For a trial: the flags that the real upgrade needs to render the same. */
   readonly neededFlags?: NeededFlags;
   /** For a chart: how many keys its templates print twice in one map. Helm keeps the last. */

@@ -1,13 +1,14 @@
 /** Collects what `unit/hiding` needs to know of an object once its snapshot is gone. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
+import { collectFormerSecrets, collectSecrets, markAsStored } from "../../../shared/masking/hiddenValues.ts";
 import { getReleasedManifest } from "../../../shared/ownership/model/releaseState.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { ObjectSecrets } from "../types/plannedObject.ts";
 
 export function collectObjectSecrets(snapshot: Snapshot, keepsVersions: boolean): ObjectSecrets {
-  const { document, object, live, formerHook, kind } = snapshot;
+  const { document, object, live, formerHook, kind, renderFacts = {}, release } = snapshot;
   // The snapshot's own object may have got a Secret's live values by `lookup`, and those are the cluster's.
   const written = (document.objects.find(({ range }) => range === object.range) ?? object).value;
   const stored: readonly Value[] = [
@@ -15,11 +16,26 @@ export function collectObjectSecrets(snapshot: Snapshot, keepsVersions: boolean)
     getReleasedManifest(snapshot),
     formerHook,
   ].filter((value) => value !== undefined);
-  const storedSecrets = stored.flatMap((value) => collectSecrets(value));
+  const { chartSecrets = [], hasStoredValues } = renderFacts;
+  const releasedSecrets = markAsStored([
+    ...collectSecrets(getReleasedManifest(snapshot)),
+    ...((release !== undefined && "secrets" in release && release.secrets) || []),
+  ]);
+  const liveSecrets = [
+    ...releasedSecrets,
+    ...stored.flatMap((value) => [
+      ...collectSecrets(value),
+      ...collectFormerSecrets(value, written, chartSecrets, hashWithProcessKey),
+    ]),
+  ];
   return {
-    // A simulated cluster holds only what Git has.
-    written: [...collectSecrets(written), ...(isSimulated(live) ? storedSecrets : [])],
-    live: storedSecrets,
+    written: [
+      ...collectSecrets(written),
+      ...chartSecrets,
+      // A simulated cluster holds only what Git has, and a chart that gets the stored values knows them.
+      ...(isSimulated(live) ? liveSecrets : hasStoredValues ? releasedSecrets : []),
+    ],
+    live: liveSecrets,
     ...(keepsVersions && { versions: { written, stored, type: kind.type } }),
   };
 }

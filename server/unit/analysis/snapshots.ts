@@ -411,9 +411,10 @@ function findInLastRelease(
 ): ReleaseState | undefined {
   const history = plainInputs?.release?.history;
   const releasedManifest = lastRelease?.findManifest(key);
-  if (releasedManifest !== undefined) return { state: "contains", manifest: releasedManifest, history };
+  if (releasedManifest !== undefined)
+    return { state: "contains", manifest: releasedManifest, history, secrets: lastRelease?.secrets };
   return lastRelease && releases.isManifestOf(target, release, lastRelease)
-    ? { state: "lacks", manifest, history }
+    ? { state: "lacks", manifest, history, secrets: lastRelease.secrets }
     : plainInputs?.release;
 }
 

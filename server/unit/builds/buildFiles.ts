@@ -147,7 +147,7 @@ function collectRenderFacts(
   rendering: RenderedUnit["rendering"],
   release: RenderedUnit["release"],
 ): Readonly<Record<string, RenderFacts>> {
-  const { objects, errors, privateInputs, crds = [] } = rendering;
+  const { objects, errors, privateInputs, chartSecrets, storedValues, crds = [] } = rendering;
   // Search the text instead of parsing it: the CRDs of large charts take seconds to parse.
   const crdKindsAndGroups = new Set(
     crds.flatMap((text) => [...text.matchAll(/[ {,]"?(?:kind|group)"?: ?["']?([\w.-]+)/g)].map(([, name]) => name)),
@@ -159,6 +159,8 @@ function collectRenderFacts(
     const facts: RenderFacts = {
       ...(unknownInputs && { unknownInputs }),
       ...(privateInputs && { privateInputs }),
+      ...(chartSecrets && { chartSecrets }),
+      ...(storedValues === "read" && { hasStoredValues: true }),
       ...(unsetVariables && { unsetVariables }),
       ...(answersLookups && !sources.get("")?.isDeclaration && { mayUseLookup: true }),
       ...(lookedUpFields.length > 0 && { lookedUpFields }),

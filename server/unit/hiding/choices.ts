@@ -117,6 +117,7 @@ export function joinFieldTexts(all: readonly FieldTexts[]): FieldTexts {
 function hideFiles(hiding: Hiding, files: Approved, { written, live }: FieldTexts): Approved {
   const searchOwn = createPartSearch([...written, ...live]);
   const redact = createSourceRedactor({
+    hides: hiding.written.hides,
     inAnyLine: hiding.written.search,
     inNewLine: (line) => [...hiding.live.search(line), ...searchOwn(line)],
     outsideManifest: createPartSearch(written),

@@ -10,7 +10,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { Hunk } from "../../../shared/hunks/hunks.ts";
 import type { LineIndex } from "../../../shared/manifest/lineIndex.ts";
-import { collectSecrets, decideHiding, type Hiding } from "../../../shared/masking/hiddenValues.ts";
+import { collectSecrets, decideHiding, type Hiding, type HidingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { createTextSearch, type SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { createPartSearch, createSourceRedactor, type SourceRedactor } from "../../../shared/masking/sourceValues.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
@@ -20,6 +20,7 @@ import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { InputChange, Plan, SourceTexts } from "../types/plan.ts";
 import type { BeforeAfterStates, PlannedObject } from "../types/plannedObject.ts";
 import { hidePreview, hideRewrite, joinFieldTexts } from "./choices.ts";
+import { type Hidden, markHidden } from "./hidden.ts";
 import {
   createObjectQuotes,
   createSentenceRedactor,
@@ -28,8 +29,8 @@ import {
   redactSentences,
 } from "./quotes.ts";
 
-export function hidePlan(plan: Plan): Plan {
-  const hiding = decideForUnit(plan.objects);
+export function hidePlan(plan: Plan, options: HidingOptions = {}): Hidden<Plan> {
+  const hiding = decideForUnit(plan.objects, options);
   const fieldTexts: FieldTexts[] = [];
   const chosenTexts: FieldTexts[] = [];
   const chosenSearches = new Set<SecretSearch>([hiding.written.search]);
@@ -47,7 +48,11 @@ export function hidePlan(plan: Plan): Plan {
         chosenTexts.push(decidedTexts);
         if (!quotes.isEmpty) chosenSearches.add(quotes.search);
       }
-      return hideFinding(hiding, finding, decidedTexts, quotes.search);
+      const isHiddenByName = finding.isDisputed && quotes.differsInNamedValue(finding.fields ?? [finding.path]);
+      return {
+        ...hideFinding(hiding, finding, decidedTexts, quotes.search),
+        ...(isHiddenByName && { isHiddenByName }),
+      };
     });
     const { secrets: _, rows, states, ...rest } = planned;
     // The server's message may quote any field that has a finding.
@@ -64,13 +69,14 @@ export function hidePlan(plan: Plan): Plan {
   const allTexts = joinFieldTexts(fieldTexts);
   const redact = createSentenceRedactor(noFieldTexts, hiding.written.search);
   const redactSource = createSourceRedactor({
+    hides: hiding.written.hides,
     inAnyLine: hiding.written.search,
     inNewLine: () => [],
     outsideManifest: createPartSearch(allTexts.written),
   });
   const searchChosen: SecretSearch = (text) => [...chosenSearches].flatMap((search) => search(text));
   const { recipe, rewrites, inputChanges } = plan;
-  return {
+  return markHidden({
     ...redactSentences(plan, redact),
     hiding,
     objects,
@@ -84,10 +90,10 @@ export function hidePlan(plan: Plan): Plan {
           ? hidePreview(hiding, recipe, joinFieldTexts(chosenTexts), searchChosen)
           : redactSentences(recipe, createSentenceRedactor(joinFieldTexts(chosenTexts), searchChosen)),
     }),
-  };
+  });
 }
 
-function decideForUnit(objects: readonly PlannedObject[]): Hiding {
+function decideForUnit(objects: readonly PlannedObject[], { showsHidden }: HidingOptions): Hiding {
   const secrets = objects.map(({ secrets, states, rows = [], differsFromBase }) => {
     if (secrets !== undefined && !differsFromBase) return secrets;
     // These objects were not analyzed, or their rows compare two renderings.
@@ -106,7 +112,7 @@ function decideForUnit(objects: readonly PlannedObject[]): Hiding {
   return decideHiding(
     { written: secrets.flatMap(({ written }) => written), live: secrets.flatMap(({ live }) => live) },
     hashWithProcessKey,
-    new Set(liveKeys.flatMap(({ name, namespace = name }) => [name, namespace])),
+    { showsHidden, publicTexts: new Set(liveKeys.flatMap(({ name, namespace = name }) => [name, namespace])) },
   );
 }
 

@@ -2,28 +2,45 @@
 
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
-import { decideLiveHiding, type ValueHider } from "../../../shared/masking/hiddenValues.ts";
+import {
+  collectSecrets,
+  decideLiveHiding,
+  type HidingOptions,
+  markAsStored,
+  maskFormerTemplate,
+  type ValueHider,
+} from "../../../shared/masking/hiddenValues.ts";
 import { createTextSearch } from "../../../shared/masking/secretSearch.ts";
 import type { AdmissionChange } from "../../../shared/ownership/model/admissionChange.ts";
 import type { LiveObjectWithSchema } from "../../checks/printers/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { type Hidden, markHidden } from "./hidden.ts";
 
 const templatePath = fieldPath("spec", "template");
 
 /** Equal values get equal tokens, so the objects can still be compared with their records. */
-export function hideLiveObjects(objects: readonly LiveObjectWithSchema[]): readonly LiveObjectWithSchema[] {
+export function hideLiveObjects(
+  objects: readonly LiveObjectWithSchema[],
+  { showsHidden }: HidingOptions,
+): readonly Hidden<LiveObjectWithSchema>[] {
   const versions = objects.flatMap(({ live, rollouts = [], units = [] }) => [
     live.live.object,
     ...rollouts.map(({ template }) => template),
     ...units.map(({ released }) => released),
   ]);
-  const hider = decideLiveHiding(versions, hashWithProcessKey);
+  const stored = objects
+    .flatMap(({ units = [] }) => units)
+    .flatMap(({ released, storedSecrets = [] }) => markAsStored([...collectSecrets(released), ...storedSecrets]));
+  const hider = decideLiveHiding(versions, hashWithProcessKey, { showsHidden, stored });
   return objects.map((object) => {
     const { live, rollouts, units, findAdmissionChange } = object;
-    return {
+    return markHidden<LiveObjectWithSchema>({
       ...object,
       live: { ...live, live: { ...live.live, object: hider.mask(live.live.object, []) } },
-      rollouts: rollouts?.map((rollout) => ({ ...rollout, template: hider.mask(rollout.template, templatePath) })),
+      rollouts: rollouts?.map((rollout) => ({
+        ...rollout,
+        template: hider.mask(maskFormerTemplate(rollout.template, live.live.object, hashWithProcessKey), templatePath),
+      })),
       ...(units && {
         units: units.map((unit) => ({ ...unit, released: unit.released && hider.mask(unit.released, []) })),
       }),
@@ -31,7 +48,7 @@ export function hideLiveObjects(objects: readonly LiveObjectWithSchema[]): reado
         const change = findAdmissionChange?.(path);
         return change && hideAdmissionChange(hider, change);
       },
-    };
+    });
   });
 }
 

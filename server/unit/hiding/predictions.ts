@@ -2,7 +2,7 @@
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { collectSecrets, decideHiding, type Hiding } from "../../../shared/masking/hiddenValues.ts";
+import { collectSecrets, decideHiding, type Hiding, type HidingOptions } from "../../../shared/masking/hiddenValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { WriteExplanation } from "../../checks/printers/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
@@ -10,6 +10,7 @@ import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { collectObjectSecrets } from "../analysis/objectSecrets.ts";
 import type { ObjectEffects } from "../types/resolutions.ts";
 import { hideConsequence, hideEffects, joinFieldTexts } from "./choices.ts";
+import { type Hidden, markHidden } from "./hidden.ts";
 import { createObjectQuotes, createSentenceRedactor, redactSentences } from "./quotes.ts";
 
 export interface PredictionHider {
@@ -39,10 +40,14 @@ export function hideChanges(effects: readonly ObjectEffects[]): readonly ObjectE
 }
 
 /** The write is the user's own, and no stranger's guess, so its values count as the cluster's. */
-export function hideWrite(snapshot: Snapshot, { fields, after, ...explanation }: WriteExplanation): WriteExplanation {
+export function hideWrite(
+  snapshot: Snapshot,
+  { fields, after, ...explanation }: WriteExplanation,
+  { showsHidden }: HidingOptions,
+): Hidden<WriteExplanation> {
   const secrets = collectObjectSecrets(snapshot, true);
   const live = [...secrets.live, ...collectSecrets(after?.object)];
-  const hiding = decideHiding({ written: secrets.written, live }, hashWithProcessKey);
+  const hiding = decideHiding({ written: secrets.written, live }, hashWithProcessKey, { showsHidden });
   const texts = joinFieldTexts(
     fields.map(({ path, before, after }) => ({
       written: hiding.live.list(after, path),
@@ -51,12 +56,12 @@ export function hideWrite(snapshot: Snapshot, { fields, after, ...explanation }:
   );
   const mask = (value: Value | undefined, path: FieldPath): Value | undefined =>
     value === undefined ? undefined : hiding.live.mask(value, path);
-  return {
+  return markHidden({
     ...redactSentences(explanation, createSentenceRedactor(texts, hiding.live.search)),
     fields: fields.map((field) => ({
       ...field,
       before: mask(field.before, field.path),
       after: mask(field.after, field.path),
     })),
-  };
+  });
 }

@@ -22,6 +22,8 @@ export const noFieldTexts: FieldTexts = { written: [], live: [] };
 /** What the sentences about one object may quote. */
 export interface ObjectQuotes {
   listFieldTexts(paths: readonly FieldPath[]): FieldTexts;
+  /** Whether the manifest and the cluster differ in a part of these fields that only its name hides. */
+  differsInNamedValue(paths: readonly FieldPath[]): boolean;
   /** Finds the hidden texts of any field, except what the manifest shows: that may be a stranger's guess. */
   readonly search: SecretSearch;
   /** Whether the object has no hidden text. */
@@ -33,7 +35,12 @@ export function createObjectQuotes(
   { secrets, rows = [] }: Pick<PlannedObject, "secrets" | "rows">,
 ): ObjectQuotes {
   if (secrets?.versions === undefined)
-    return { listFieldTexts: () => noFieldTexts, search: hiding.written.search, isEmpty: true };
+    return {
+      listFieldTexts: () => noFieldTexts,
+      differsInNamedValue: () => false,
+      search: hiding.written.search,
+      isEmpty: true,
+    };
   const { written, stored, type } = secrets.versions;
   const baseTextsByPath = new Map(
     rows.flatMap(({ path, base }) => (base === undefined ? [] : [[printPath(path), hiding.live.list(base, path)]])),
@@ -55,6 +62,17 @@ export function createObjectQuotes(
       ...hiding.written.search(text),
       ...searchAll(text).filter(({ start, end }) => !isShown(text.slice(start, end))),
     ],
+    differsInNamedValue: (paths) =>
+      allTexts.length > 0 &&
+      paths.some((path) => {
+        const mine = { hider: hiding.written, value: valueAtPath(written, path, type) };
+        const theirs = { hider: hiding.live, value: valueAtPath(stored[0], path, type) };
+        function hasOwnText(side: typeof mine, other: typeof mine): boolean {
+          const otherTexts = new Set(other.hider.list(other.value, path));
+          return side.hider.listByName(side.value, path).some((text) => !otherTexts.has(text));
+        }
+        return hasOwnText(mine, theirs) || hasOwnText(theirs, mine);
+      }),
     listFieldTexts(paths) {
       const fields = allTexts.length === 0 ? [] : paths.filter((path) => path.length > 0);
       return {

@@ -15,6 +15,8 @@ import {
 } from "../../../shared/manifest/helmMetadata.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { withoutReferences } from "../../../shared/masking/chartSecrets.ts";
+import type { Secrets } from "../../../shared/masking/hiddenValues.ts";
 import {
   getReleasedManifest,
   isReleaseInstalled,
@@ -34,6 +36,7 @@ import type {
   ReleaseRevision,
   StoredReleaseResult,
 } from "../../io/cluster/ports.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import {
   type DeployerConfig,
   findDeployer,
@@ -203,7 +206,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
         return answer.problem;
       }
       const parsedRelease = {
-        ...parseRelease(answer.manifest, nameMethod(answer)),
+        ...parseRelease(answer.manifest, nameMethod(answer), answer.secrets),
         newestMethod: nameMethod(answer.laterRevision ?? answer),
         chartVersion: answer.chart?.version,
         run: answer.run,
@@ -339,7 +342,7 @@ function nameMethod({ isServerSide }: { readonly isServerSide?: boolean }): "ser
   return isServerSide ? "server-side" : "helm3";
 }
 
-function parseRelease(manifest: string, method: LastHelmRelease["method"]): LastHelmRelease {
+function parseRelease(manifest: string, method: LastHelmRelease["method"], secrets: Secrets = []): LastHelmRelease {
   const releaseObjects = splitDocuments(manifest).flatMap(({ text }) =>
     maskDocumentSecrets(parseDocument(text)).objects.map(({ value }) => value),
   );
@@ -353,6 +356,7 @@ function parseRelease(manifest: string, method: LastHelmRelease["method"]): Last
   }
   return {
     method,
+    secrets: withoutReferences(secrets, releaseObjects, hashWithProcessKey),
     objectKeys: releaseObjects.map(readObjectKey).filter(({ name }) => name !== ""),
     findManifest(key) {
       const objectsByNamespace = objectsById.get(getIdWithoutNamespace(key));

@@ -4,6 +4,7 @@
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import type { Value } from "../../fieldpath/value.ts";
+import type { Secrets } from "../../masking/hiddenValues.ts";
 import type { ApplyPolicy } from "./applyPolicy.ts";
 import type { DecidedApplier } from "./snapshot.ts";
 
@@ -95,6 +96,8 @@ export interface DeployingUnit {
   readonly policy?: ApplyPolicy | undefined;
   /** The object in Helm's last release, if that was read. */
   readonly released?: Value | undefined;
+  /** The tokens of that release's stored values whose name suggests a secret. */
+  readonly storedSecrets?: Secrets | undefined;
   readonly lastRun?: LastRun | undefined;
 }
 

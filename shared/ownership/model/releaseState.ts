@@ -1,6 +1,7 @@
 /** What is known of the Helm release that an object's next upgrade starts from. */
 
 import type { Value } from "../../fieldpath/value.ts";
+import type { Secrets } from "../../masking/hiddenValues.ts";
 
 export type ReleaseState = (UnreadRelease | ReadRelease) & { readonly history?: ReleaseHistory | undefined };
 
@@ -19,6 +20,8 @@ interface ReadRelease {
   readonly state: "contains" | "lacks" | "assumed";
   /** What Helm compares the object's new manifest with. */
   readonly manifest: Value;
+  /** The tokens of the stored values whose name suggests a secret. */
+  readonly secrets?: Secrets | undefined;
 }
 
 /** What the labels of a release's Secrets say about its revisions. */

@@ -1,3 +1,4 @@
+import type { Secrets } from "../../masking/hiddenValues.ts";
 import type { PrivateInput } from "../../masking/privateInputs.ts";
 import type { FieldSelector } from "./fieldSelector.ts";
 import type { NextStep } from "./nextStep.ts";
@@ -12,6 +13,10 @@ export interface RenderFacts {
   readonly unsetVariables?: readonly UnsetVariables[];
   /** The inputs of the unit whose values must stay out of Git. */
   readonly privateInputs?: readonly PrivateInput[];
+  /** The tokens of the chart's values whose name suggests a secret. */
+  readonly chartSecrets?: Secrets;
+  /** Set if the chart was rendered with the stored values of its last release. */
+  readonly hasStoredValues?: true;
   /** Why the deployer rejects the whole apply unit. Set on only one of the unit's objects. */
   readonly rejections?: readonly DeployerRejection[];
   /** What a Helm upgrade does with the object's CRD, if the CRD is in the chart's `crds/` folder. */

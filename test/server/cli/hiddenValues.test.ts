@@ -1,4 +1,6 @@
 /** What every report hides besides the values in a Secret. `test/install/plantedPasswords.ts` has the broad search. */
+import { writeFileSync } from "node:fs";
+import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { printFileRewrite } from "../../../server/cli/fix/rewrites.ts";
 import { cli } from "../../support/cli.ts";
@@ -19,13 +21,18 @@ const printConfigMap = (data: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\ndata:\n${data}`;
 
 /** Runs every report on a Secret and a ConfigMap. */
-async function printReports(secrets: readonly [file: string, live: string], data: string, liveData: string) {
+async function printReports(
+  secrets: readonly [file: string, live: string],
+  data: string,
+  liveData: string,
+  flags = "",
+) {
   const { root } = folderWith({
     "app.yaml": `${printSecret(secrets[0])}---\n${printConfigMap(data)}`,
     "live/secret.yaml": printSecret(secrets[1]).replace("shop}", `shop, managedFields: [${secretOwner}]}`),
     "live/config.json": printLive(printConfigMap(""), `data:\n${liveData}`),
   });
-  const inputs = "-f app.yaml --live live --field-manager ci --server-side";
+  const inputs = `-f app.yaml --live live --field-manager ci --server-side${flags}`;
   const outputs: string[] = [];
   for (const report of reports) {
     const { stdout, stderr } = await cli(`${report} ${inputs}`, { cwd: root });
@@ -108,6 +115,102 @@ test("a changed line of a text does not make its hidden line look changed", asyn
   const print = (level: string): string => `  app.ini: "password = ${password}\\nlevel = ${level}\\n"`;
   const output = await printReports(["a", "a"], `${print("info")}\n`, `${print("debug")} # @ci\n`);
   expect(output).toContain("     password = (hidden, 15 bytes)\n-    level = debug\n+    level = info\n");
+});
+
+test("settings whose names only contain a secret's letters are shown", async () => {
+  const print = (level: string, port: number, count: number, colour: string, owner: string): string =>
+    [
+      `KEYCLOAK_LOGLEVEL: ${level}`,
+      `AUTH_SERVICE_URL: http://auth-service:${port}`,
+      `MAX_TOKENS: "${count}"`,
+      `nginx.conf: "location / {\\n  proxy_pass http://backend-${colour}:8080;\\n}\\n"`,
+    ]
+      .map((line) => `  ${line}${owner}\n`)
+      .join("");
+  const [mine, theirs] = [print("INFO", 8081, 1000, "blue", ""), print("DEBUG", 9091, 4000, "green", ` # ${hand}`)];
+  const output = await printReports(["a", "a"], mine, theirs);
+  for (const text of ["DEBUG", "auth-service:9091", "4000", "backend-green"]) expect(output).toContain(text);
+  expect(output).not.toContain("hidden");
+});
+
+test.each([
+  ["a list that is not indented", "app.yaml", "tokens:\n- VALUE\n"],
+  ["PHP's define", "config.php", "define('DB_PASSWORD', 'VALUE');\n"],
+  ["a header", "nginx.conf", 'proxy_set_header Authorization "Basic VALUE";\n'],
+  ["XML", "site.xml", "<name>store.password</name>\n<value>VALUE</value>\n"],
+  ["an address's user", "repository", "https://VALUE@git.example.com/shop/web.git"],
+  ["a short name", "DB_PW", "VALUE"],
+])("a password in %s is in no report", async (_, key, text) => {
+  const print = (word: string): string => `  ${key}: ${JSON.stringify(text.replace("VALUE", word))}`;
+  const output = await printReports(["a", "a"], `${print("made-up-0815")}\n`, `${print("made-up-4711")} # ${hand}\n`);
+  expect(output).toContain("(hidden, ");
+  expect(output).not.toContain("made-up");
+});
+
+test("the lines of a changed text hide what the lines above them name", async () => {
+  const print = (word: string): string =>
+    `  app.yaml: "credentials:\\n  a: 1\\n  b: 2\\n  c: 3\\n  d: 4\\n  robot: ${word}\\nlevel: ${word.length}\\n"`;
+  const output = await printReports(["a", "a"], `${print("changeme")}\n`, `${print("swordfish")} # ${hand}\n`);
+  expect(output).toContain("robot: (hidden, 9 bytes)");
+  expect(output).not.toMatch(/changeme|swordfish/);
+});
+
+test("the value that a variable had is hidden once it comes from a Secret", async () => {
+  const print = (variables: string): string =>
+    `spec:\n  template:\n    spec:\n      containers:\n      - name: app\n        env:\n${variables}`;
+  const toUrl = (hook: string): string => `        - name: URL\n          value: https://example.com/${hook}`;
+  const fromSecret = "        - {name: HOOK, valueFrom: {secretKeyRef: {name: web, key: hook}}}\n";
+  const { run } = setUp(
+    `kind: Deployment\n${print(`${fromSecret}${toUrl("$(HOOK)")}\n`)}`,
+    print(`${toUrl(password)} # ${hand}\n`),
+  );
+  for (const report of ["check -o plan", "check -o json --show-hidden", "diff -o text"]) {
+    const { stdout } = await run(report);
+    expect(stdout).toContain("https://example.com/(hidden, 15 bytes");
+    expect(stdout).not.toContain("planted");
+  }
+});
+
+describe("--show-hidden", () => {
+  const printShown = (secret: string, theirs: string, flags = " --show-hidden") =>
+    printReports([secret, secret], "  API_KEY: mine-4711\n", `  API_KEY: ${theirs} # ${hand}\n`, flags);
+
+  test("shows what only its name hides", async () => {
+    const output = await printShown("other-Pw-1", "theirs-4711");
+    expect(output).toContain("theirs  theirs-4711\n  mine    mine-4711");
+    expect(output).not.toMatch(/\(hidden|•|other-Pw|Add --show-hidden/);
+  });
+
+  test.each([
+    ["a Secret's value", password, password],
+    ["a Secret's plain value", "planted", "planted"],
+    ["a Secret's plain value in a longer text", "planted", "app/planted"],
+    ["the password in an address", "a", `db://app:${password}@db`],
+  ])("does not show %s", async (_, secret, theirs) => {
+    expect(await printShown(secret, theirs)).not.toContain("planted");
+  });
+
+  test.each(["check -o text"])("is named beside a hidden choice by %s", async (report) => {
+    const print = async (key: string, value: string) =>
+      (
+        await setUp(`kind: ConfigMap\ndata:\n  ${key}: ${value}1\n`, `data:\n  ${key}: ${value}2 # ${hand}\n`).run(
+          report,
+        )
+      ).stdout;
+    expect(await print("token", "word-")).toContain("Add --show-hidden");
+    expect(await print("url", "db://app:word@db/")).not.toContain("--show-hidden");
+  });
+
+  test("is no setting of a workspace", async () => {
+    const { root, run } = setUp(
+      "kind: ConfigMap\ndata:\n  token: mine-Pw-1\n",
+      `data:\n  token: ${password} # ${hand}\n`,
+    );
+    writeFileSync(path.join(root, ".field-ownership.yaml"), "showHidden: true\nshowsHidden: true\nshow-hidden: true\n");
+    const { stdout, stderr } = await run("check");
+    expect(stdout).toContain("(hidden, 15 bytes)");
+    expect(stdout + stderr).not.toContain("planted");
+  });
 });
 
 describe("taking a hidden value", () => {

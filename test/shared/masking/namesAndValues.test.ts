@@ -123,6 +123,7 @@ test.each([
   "ssh://git@git.example.com/web.git",
   "Basic authentication is off",
   "- name: API_KEY\n  valueFrom:\n    secretKeyRef:\n      name: web\n      key: api\n- name: LEVEL\n  value: info\n",
+  "- key: HOME\n  value: /home/ann\n",
   "tolerations:\n- key: gpu\n  operator: Exists\n",
   'password: {{ env "DB_PASSWORD" | quote }}',
 ])("%j is shown", (text) => {

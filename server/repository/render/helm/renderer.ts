@@ -14,6 +14,7 @@ import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
 import { createChartReader, getChartFileText, isInChartFile } from "./chartFiles.ts";
+import { findChartSecrets } from "./chartSecrets.ts";
 import { readChartMetadata } from "./dependencies.ts";
 import { runDraft } from "./drafts.ts";
 import { throwDuplicateKeyError } from "./duplicateKey.ts";
@@ -196,11 +197,13 @@ export function createChartRenderer(): ChartRenderer {
         release.operation === "template" || helm !== undefined ? undefined : findHelmMajor(options),
       ]);
       const passedValues = markPassedValues(inputs, rendering.objects);
+      const chartSecrets = findChartSecrets(inputs, rendering.objects);
       const needsFlags = needsReuseFlag || valueFlags.length > 0;
       return {
         ...rendering,
         files,
         ...(passedValues && { passedValues }),
+        ...(chartSecrets.length > 0 && { chartSecrets }),
         ...(needsFlags && { neededFlags: { values: valueFlags, keepsStoredValues: needsReuseFlag } }),
         ...storedValuesFacts,
         listFieldSwitches: (key, source) => listFieldSwitches(loadedInputs, key, source),

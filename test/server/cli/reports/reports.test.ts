@@ -4,6 +4,7 @@ import { buildJsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { listStderrNotes } from "../../../../server/cli/reports/notes.ts";
 import { printTextReport } from "../../../../server/cli/reports/textReport.ts";
 import { createFilesUnit } from "../../../../server/repository/deployers/applyUnit.ts";
+import { hidePlan } from "../../../../server/unit/hiding/public.ts";
 import { assemblePlan } from "../../../../server/unit/plan/fragment.ts";
 import { estimatedRemovalsNote } from "../../../../server/unit/plan/planFile.ts";
 import type { ObjectFinding, PlanFinding } from "../../../../server/unit/types/findings.ts";
@@ -115,7 +116,7 @@ function createRun({
     texts: new Map([["a.yaml", text]]),
   };
   return {
-    plans: [assemblePlan(createFilesUnit(["a.yaml"], "a.yaml"), [fragment])],
+    plans: [hidePlan(assemblePlan(createFilesUnit(["a.yaml"], "a.yaml"), [fragment]))],
     getFileName: () => name,
     fileCount: 1,
     isComplete: true,

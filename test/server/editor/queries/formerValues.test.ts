@@ -27,7 +27,10 @@ function printManifest(fields: object = container): string {
   return `# field-manager: ci\n${stringify(manifest, { aliasDuplicateObjects: false })}`;
 }
 
-function createWorld(list: () => Promise<ObjectList> = async () => ({ objects: replicaSets })) {
+function createWorld(
+  list: () => Promise<ObjectList> = async () => ({ objects: replicaSets }),
+  liveContainer = container,
+) {
   const state = { generation: 1, nowMs: Date.parse("2026-01-02T00:00:00Z") };
   const requests: ListableCustomResource[] = [];
   const { cluster: emptyCluster } = createFakeCluster();
@@ -36,7 +39,7 @@ function createWorld(list: () => Promise<ObjectList> = async () => ({ objects: r
     async get(target, key, signal) {
       const answer = await emptyCluster.get(target, key, signal);
       if (key.kind !== "Deployment" || answer.state !== "absent") return answer;
-      const workload = createWorkload("Deployment", container, { name: key.name });
+      const workload = createWorkload("Deployment", liveContainer, { name: key.name });
       const version = { generation: state.generation, resourceVersion: String(state.generation) };
       const object = fromPlainJson({ ...workload, metadata: { ...workload.metadata, ...version } });
       return { state: "live", object, source: answer.source, readAt: state.nowMs };
@@ -138,3 +141,20 @@ test("neither a check nor the blame of many workloads lists revisions", async ()
   expect({ code, stderr }).toEqual({ code: 0, stderr: "note: to see former values, select at most 20 workloads\n" });
   expect(requests).toEqual([]);
 });
+
+test.each(["made-up-4711", "swordfish"])(
+  "the former value %s of what now comes from a Secret is hidden",
+  async (word) => {
+    const hook = { name: "HOOK", valueFrom: { secretKeyRef: { name: "web", key: "hook" } } };
+    const withUrl = (value: string): object => ({ env: [hook, { name: "ALERT_URL", value: `/hooks/${value}` }] });
+    const moved = withUrl("$(HOOK)");
+    const objects = [createReplicaSet("1", 1, withUrl(word)), createReplicaSet("2", 21, moved)].map(fromPlainJson);
+    const world = createWorld(async () => ({ objects }), moved);
+    const { hover } = await openManifest(world, printManifest(moved));
+    const blame = async (flags: string) =>
+      (await cli(`blame deployment/web ${flags}`, { client: world.cluster })).stdout;
+    const texts = [await hover("value:"), await blame("--show-hidden")];
+    for (const text of texts) expect(text).toContain("had another value");
+    expect([...texts, await blame("-o json")].join()).not.toContain(word);
+  },
+);

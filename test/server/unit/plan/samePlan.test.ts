@@ -1,9 +1,11 @@
 /** An apply has the same plan however it is named, and nothing unchecked passes as checked. */
+
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { buildJsonReport, type JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { createProgressLine } from "../../../../server/cli/terminal/progress.ts";
 import { openSession } from "../../../../server/editor/session/openSession.ts";
+import { hidePlan } from "../../../../server/unit/hiding/public.ts";
 import { migrateFilesRequest } from "../../../../shared/messages.ts";
 import { type Settings, settings } from "../../../../shared/settings.ts";
 import { cli } from "../../../support/cli.ts";
@@ -72,7 +74,7 @@ async function planInEditor(root: string, file: string): Promise<Pick<JsonReport
   await session.waitForLiveReads(file);
   const plans = await session.getPlans(file);
   const { units, findings } = buildJsonReport({
-    plans,
+    plans: plans.map((plan) => hidePlan(plan)),
     getFileName: (one) => path.relative(root, one),
     fileCount: 1,
     isComplete: true,

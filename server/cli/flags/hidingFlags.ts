@@ -1,0 +1,15 @@
+/** The flag that shows what is hidden only by its name. No file or variable stands in for it. */
+
+import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
+import type { FlagGroup } from "./flags.ts";
+
+export const hidingFlags: FlagGroup<HidingOptions> = {
+  flags: [
+    {
+      name: "show-hidden",
+      section: "report",
+      description: "show the values that are hidden only by their name; never a Secret's or a release's",
+    },
+  ],
+  read: (parsedFlags) => (parsedFlags.getBoolean("show-hidden") ? { showsHidden: true } : {}),
+};

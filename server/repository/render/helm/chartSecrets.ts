@@ -1,0 +1,36 @@
+/** Finds the values with a secret's name among those that a rendering was given. */
+
+import { parseJson } from "../../../../shared/fieldpath/json.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { collectChartSecrets, withoutReferences } from "../../../../shared/masking/chartSecrets.ts";
+import type { Secrets } from "../../../../shared/masking/hiddenValues.ts";
+import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
+import type { RenderedObject } from "../model.ts";
+import type { HelmInputs } from "./model.ts";
+import { type FlagAssignment, listFlagAssignments } from "./valueFlags.ts";
+
+export function findChartSecrets(
+  { release, layers }: Pick<HelmInputs, "release" | "layers">,
+  objects: readonly RenderedObject[],
+): Secrets {
+  // The defaults of a fetched or packed chart are public.
+  const ownLayers = layers.filter(({ scope, unknown }) => scope?.isReadOnly !== true && unknown === undefined);
+  const values = [
+    ...ownLayers.flatMap((layer) => layer.documents().map(({ value }) => value)),
+    ...listFlagAssignments(release.flags).map(toValues),
+  ];
+  const secrets = collectChartSecrets(values, hashWithProcessKey);
+  return withoutReferences(
+    secrets,
+    objects.map(({ value }) => value),
+    hashWithProcessKey,
+  );
+}
+
+/** Puts a flag's value under its keys. The indexes of lists are left out, since they name nothing. */
+function toValues({ flag, keys, source, text, value }: FlagAssignment): Value {
+  const assigned = value ?? (flag === "--set-json" ? parseJson(text).value : text.replace(/^\{|\}$/g, "").split(","));
+  const name = keys.length === 0 ? "" : source.slice(0, source.indexOf("="));
+  const allKeys = name.split(/(?<!\\)\.|\[\d+\]/).filter((key) => key !== "");
+  return allKeys.reduceRight<Value>((child, key) => new Map([[key, child]]), assigned);
+}

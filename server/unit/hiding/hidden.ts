@@ -1,0 +1,18 @@
+/** The type by which a printer demands that its input has been through the hiding. */
+
+import type { PlanFinding } from "../types/findings.ts";
+
+declare const mark: unique symbol;
+
+/** A copy made by spreading keeps the mark. */
+export type Hidden<Shown> = Shown & { readonly [mark]: true };
+
+export type HiddenFinding = PlanFinding & {
+  /** Set if the user must choose about a value that only its name hides. */
+  readonly isHiddenByName?: true;
+};
+
+/** Only this folder may call it, so `public.ts` does not export it. */
+export function markHidden<Shown>(shown: Shown): Hidden<Shown> {
+  return shown as Hidden<Shown>;
+}
