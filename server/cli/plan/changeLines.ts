@@ -29,7 +29,7 @@ import {
   formatFinding,
   formatRowNotes,
   isSaidByRows,
-  locateFinding,
+  locateRow,
   rankFinding,
 } from "./findingLines.ts";
 import { formatProse } from "./layout.ts";
@@ -105,7 +105,7 @@ function toChangedObject(
     const common = {
       finding,
       rank: rankFinding(finding),
-      place: finding.hasNoOwnLine ? undefined : locateFinding({ plan, finding }, layout),
+      place: locateRow({ plan, finding }, layout),
       identity: [
         isSaidByRows(finding, rows) || finding.detail,
         finding.warnings,

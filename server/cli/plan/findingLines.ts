@@ -29,6 +29,12 @@ export function rankFinding(finding: PlanFinding): number {
   return finding.severity === "warning" ? ranks.warning : ranks.note;
 }
 
+/** Where a row's value comes from: a flag, or the line that sets it. */
+export function locateRow(occurrence: FindingOccurrence, layout: FindingLayout): string | undefined {
+  const { flag, hasNoOwnLine } = occurrence.finding;
+  return flag ?? (hasNoOwnLine ? undefined : locateFinding(occurrence, layout));
+}
+
 /** Such as "web.yaml:6". Undefined for a place that the user cannot open, as in a chart that was downloaded. */
 export function locateFinding(
   { plan, finding }: FindingOccurrence,

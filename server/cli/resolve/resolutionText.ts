@@ -87,7 +87,7 @@ function formatFieldRows(field: LeftOutField, options: ResolveTextOptions): read
   const { plan, finding } = field;
   const planned = plan.objects.find(({ findings }) => findings.includes(finding));
   const rows = (planned === undefined ? [] : listRows(planned)).filter(({ path }) => isAboutField(finding, path));
-  const place = locateFinding(field, options);
+  const place = finding.flag ?? locateFinding(field, options);
   const sentence = [rows.length === 0 && place, describeBesideRows(finding)].filter(Boolean).join(": ");
   return [
     ...formatRows(nameRows(rows.map((row) => ({ ...row, place, rank: rankFinding(finding) }))), options),

@@ -33,6 +33,7 @@ import { findDocumentAt, type OpenFile, type YamlDocument } from "../openFiles/o
 import type { FileFinding, ObjectFinding, PlanFinding, RelatedLocation, UnitFinding } from "../types/findings.ts";
 import type { LocatedLens } from "../types/session.ts";
 import type { UnitBuild } from "./builds.ts";
+import { findCausingFlag } from "./causingFlag.ts";
 import type { TracedFinding } from "./chartFindings.ts";
 import {
   describeChartEdits,
@@ -198,19 +199,22 @@ export function mapFindingToSource(
   // The value may come from a file outside the unit, such as a ConfigMap of Flux variables. The build's findings are
   // not shown in such a file, so locate the finding at the line that uses the value.
   const isOutside = source !== undefined && build.rendering.outside?.has(source.file) === true;
-  const contestedValue = traced && findContestedValueInText(traced);
+  const flag = traced && findCausingFlag(traced);
+  const contestedValue = traced && flag === undefined ? findContestedValueInText(traced) : undefined;
+  // An edit of the value that a flag overrides would change nothing, so the line that uses the value stands for it.
+  const lineOfFlag = flag !== undefined && source?.writtenBy ? { ...source, ...source.writtenBy } : undefined;
   const displayedSource =
     isOutside && object && type
       ? findNearestSource(object, finding.path, type, build.rendering.outside)
-      : (contestedValue ?? source);
+      : (lineOfFlag ?? contestedValue ?? source);
   const { file, range } = displayedSource
     ? toSourceLocation(displayedSource)
     : locateObjectSource(build, finding.document);
   const outsideText = isOutside ? build.rendering.files.get(source.file) : undefined;
   const outsideNotes = source && outsideText !== undefined ? [`Set in ${formatSourceLine(source, outsideText)}`] : [];
   const sharingNotes = describeOtherUnitsUsingFile(build, file);
-  const notes = [...outsideNotes, ...sharingNotes];
-  const templateSource = isOutside ? undefined : (source?.writtenBy ?? (contestedValue && source));
+  const notes = [...(flag === undefined ? [] : [`Set by ${flag}`]), ...outsideNotes, ...sharingNotes];
+  const templateSource = isOutside || lineOfFlag ? undefined : (source?.writtenBy ?? (contestedValue && source));
   const wording = traced && { ...adaptAdvice(traced), ...rewordChartFinding(traced) };
   const templateVerb = traced && isHardCodedInChart(traced) ? "sets" : "uses";
   return {
@@ -223,6 +227,7 @@ export function mapFindingToSource(
     }),
     file,
     range: clipToFirstLine(build.rendering.files.get(file) ?? "", range),
+    ...(flag !== undefined && { flag }),
     ...(!isLineOfField(object, displayedSource) && { hasNoOwnLine: true }),
     related:
       templateSource === undefined

@@ -43,6 +43,8 @@ interface AboutUnit {
 interface LocatedFinding extends Finding {
   /** Set if the finding's line does not set its field, and only stands for the object or for the chart that does. */
   readonly hasNoOwnLine?: true | undefined;
+  /** The flag of the deploy command from which the value comes, such as "--set image.tag". */
+  readonly flag?: string | undefined;
 }
 
 interface InPlan extends LocatedFinding, SourceLocation {

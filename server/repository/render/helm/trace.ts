@@ -1,8 +1,9 @@
-/** Locates every field of a release, by further runs of Helm with sentinels in the templates and in the values. */
+/** Locates every field of a release, by further runs of Helm with sentinels in the templates, values and flags. */
 import type { YamlNode } from "../../../../shared/yaml/node.ts";
 import type { RenderedObject } from "../model.ts";
 import { locateFieldSources } from "./chartSources.ts";
 import { findTemplatesInHelmError } from "./failures.ts";
+import { addFlagSources, createFlagSentinels, type FlagSentinel } from "./flagSources.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
 import type { HelmInputs, HelmRunChanges, HelmRunner } from "./model.ts";
 import { createLineSentinels } from "./templateLines.ts";
@@ -30,7 +31,7 @@ export async function traceFieldSources(
   run: HelmRunner,
   tracedText: string | undefined,
 ): Promise<readonly RenderedObject["sources"][]> {
-  const { chart, templates, layers } = inputs;
+  const { chart, templates, layers, release } = inputs;
   const plainObjectsPromise = output.then((text) => parseHelmOutput(text).objects);
 
   /**
@@ -82,9 +83,19 @@ export async function traceFieldSources(
     ),
   );
 
-  const [objects, lineTracedObjects, ...objectsPerValueRun] = await Promise.all([
+  const flagSentinels = createFlagSentinels(release.flags);
+  const flagTraceRun = runHelmWithSentinels<FlagSentinel>(
+    (rejected) => {
+      const extraFlags = flagSentinels.filter((sentinel) => !rejected.has(sentinel)).map(({ word }) => word);
+      return extraFlags.length === 0 ? undefined : { extraFlags, edits: disableFailEdits };
+    },
+    (stderr) => flagSentinels.filter(({ text }) => stderr.includes(text)),
+  );
+
+  const [objects, lineTracedObjects, flagTracedObjects, ...objectsPerValueRun] = await Promise.all([
     plainObjectsPromise,
     lineTraceRun,
+    flagTraceRun,
     ...valueTraceRuns,
   ]);
   const getLocator = createTemplateSourceLocator(inputs);
@@ -94,7 +105,9 @@ export async function traceFieldSources(
       .flatMap((runObjects) => runObjects[index] ?? [])
       .filter((tracedObject) => tracedObject !== object);
     const finders = { lineSentinels, values: valueSentinels, valueSearch, locator: getLocator(object.template) };
-    return locateFieldSources(object, lineTracedObjects[index], valueTracedObjects, finders);
+    const sources = locateFieldSources(object, lineTracedObjects[index], valueTracedObjects, finders);
+    const flagTracedValue = flagTracedObjects[index]?.locatedValue.value;
+    return addFlagSources(sources, object.locatedValue.value, flagTracedValue, release.flags, flagSentinels);
   });
 }
 

@@ -124,7 +124,7 @@ export function createValueSentinels(): ValueSentinels {
   };
 }
 
-export function hasVersionOrTagKey({ name }: ChartValueNode): boolean {
+export function hasVersionOrTagKey({ name }: Pick<ChartValueNode, "name">): boolean {
   return /(?:tag|version)$/i.test(name);
 }
 
