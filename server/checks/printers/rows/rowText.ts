@@ -1,16 +1,17 @@
 /** Words one row of a plan: on its own line if the values fit, and otherwise as a diff. Hidden values must be tokens. */
 
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { findDifferingTags, parseImageReference } from "../../../../shared/manifest/imageReference.ts";
 import { containsMaskToken, describeMaskedSecrets } from "../../../../shared/masking/tokens.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
+import { toSanitizedLine } from "../../../../shared/util/text.ts";
 import { isContestedRow, type PlanRow, staysAsLive } from "../../rules/ledger/planRows.ts";
 import { type DiffDraft, finishDiff, noDiff, type RowDiff } from "./rowDiff.ts";
 import { draftDiff } from "./valueDiff.ts";
 import { printFlow } from "./valueYaml.ts";
 
-/** It has a text or lines, never both. */
 export interface RowText extends RowDiff {
   readonly sign: "+" | "-" | "~" | "=";
   /** Such as "6 → 2". */
@@ -26,6 +27,7 @@ export interface RowDetail {
 
 /** How many characters of values a row holds. */
 const maxValueLength = 56;
+const equalRemark = "(equal)";
 
 /** Says whose change a row is. Empty for the user's own. */
 export function describeEffect({ effect, author }: PlanRow): string {
@@ -63,7 +65,7 @@ export function describeValues(row: PlanRow, { isVerbose = false, hidesValues }:
   if (text !== undefined) return { ...noDiff, sign, text };
   const diff = finishDiff(getDraft(row), isVerbose);
   const lines = sign === "=" ? diff.lines.map((line) => ({ ...line, sign: " " as const })) : diff.lines;
-  return { ...diff, lines, sign, text: "" };
+  return { ...diff, lines, sign, text: row.isSameValue ? equalRemark : "" };
 }
 
 /** Shows only the tags of two images from one repository. Their digests count as folded. */
@@ -91,6 +93,7 @@ function describeInRow(row: PlanRow): string | undefined {
 }
 
 function describeReplacement(before: Value, after: Value, isSameValue: boolean): string | undefined {
+  if (equalValues(before, after)) return [printValue(after), equalRemark].filter(Boolean).join(" ");
   if (isCollection(before) && isCollection(after)) return undefined;
   const plainTexts = [before, after].map(printValue);
   const isHidden = containsMaskToken([before, after]);
@@ -99,9 +102,9 @@ function describeReplacement(before: Value, after: Value, isSameValue: boolean):
     ? [before, after].map((one) => printFlow(one, maxValueLength))
     : plainTexts;
   if (beforeText === undefined || afterText === undefined) return undefined;
-  if (beforeText === afterText) return isHidden ? `${afterText}, changed` : afterText;
+  if (toSanitizedLine(beforeText) === toSanitizedLine(afterText)) return isHidden ? `${afterText}, changed` : undefined;
   if (beforeText.length + afterText.length > maxValueLength) return undefined;
-  return `${beforeText} → ${afterText}${isSameValue ? " (equal)" : ""}`;
+  return `${beforeText} → ${afterText}${isSameValue ? ` ${equalRemark}` : ""}`;
 }
 
 /** A string that stands alone needs no quotes, even if it looks like a number. */

@@ -105,11 +105,15 @@ describe("a conflict shows what force does to their", () => {
 test.each([
   [80, "80", '80 → "80"'],
   ["a ", "a", '"a " → a'],
+  ["a\u200b", "a\u200e", "- a\u200b\n+ a\u200e <differs in invisible characters>"],
+  [["a"], ["a"], "[a] (equal)"],
   ["a\nb", "a\nb\n", "~ (only the last line break differs)"],
   ["a\nb\n", "a\nb \n", "- b\n+ b  <differs in invisible characters>"],
   ["a\nb\r\n", "a\nb\n", "- b\n+ b <differs in invisible characters>"],
   [[{ name: "a" }, { name: "b" }], [{ name: "b" }, { name: "a" }], "~ (new order)"],
-])("the two sides of %j and %j differ", (before, after, expected) => expect(print(before, after)).toBe(expected));
+])("%j and %j never look alike without a remark", (before, after, expected) =>
+  expect(print(before, after)).toBe(expected),
+);
 
 describe("what is counted", () => {
   test("the lines after the twelfth, comments first", () => {
