@@ -299,6 +299,8 @@ export interface FieldSource {
   readonly writtenBy?: Pick<FieldSource, "file" | "value" | "key">;
   /** The chart values that the template prints into this text, each with the 0-based line of the text that has it. */
   readonly valuesInText?: readonly (FieldSource & { readonly line: number })[];
+  /** The `--set` flags that fill this field or a part of it. */
+  readonly flags?: readonly FlagSource[];
   /** Set instead of `writtenBy` if the template is in an archive, where no editor can show it. */
   readonly packedLine?: Pick<FieldSource, "file" | "key">;
   /**
@@ -327,6 +329,13 @@ export interface FieldSource {
    * patch, and never edit it.
    */
   readonly remoteBaseSource?: FieldSource;
+}
+
+export interface FlagSource {
+  /** The flag with its key, and without its value: "--set image.tag". */
+  readonly name: string;
+  /** What the flag puts into the field. In a text of several lines, the whole line. Not for output. */
+  readonly text: string;
 }
 
 /** Returns the source of an object's field. */
