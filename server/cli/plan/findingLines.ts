@@ -10,7 +10,7 @@ import { type FindingOccurrence, losesData } from "../../unit/plan/public.ts";
 import { describeAuthor } from "../../unit/queries/public.ts";
 import type { PlanFinding } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
-import { formatLocation, pointToCommand } from "../reports/findingText.ts";
+import { describeHiddenChoice, formatLocation, pointToCommand } from "../reports/findingText.ts";
 import { createTextStyles } from "../reports/textStyles.ts";
 import { formatCodeFrame } from "../terminal/codeFrame.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
@@ -83,7 +83,13 @@ export function formatRowNotes(
   return [
     ...(isSaid ? [] : formatProse(noteIndentation, describeBesideRows(finding) + formatCode(finding, layout), layout)),
     ...formatAdvice(occurrence, noteIndentation, layout),
+    ...formatHiddenChoice(finding, layout),
   ];
+}
+
+export function formatHiddenChoice(finding: PlanFinding, layout: Layout): readonly string[] {
+  const sentence = describeHiddenChoice(finding);
+  return sentence === undefined ? [] : formatProse(noteIndentation, sentence, layout, "dim");
 }
 
 /** Prints a finding that has no row, with its source excerpt. `subject` names all objects that have it. */

@@ -199,7 +199,7 @@ function formatHelp(printer: Printer, finding: PlanFinding, label: string): read
     .map((help, index) => `  ${printer.styles.strong(index === 0 ? label : "help:")} ${sanitizeLine(help)}`);
 }
 
-function describeHiddenChoice({ isHiddenByName }: HiddenFinding): string | undefined {
+export function describeHiddenChoice({ isHiddenByName }: HiddenFinding): string | undefined {
   return isHiddenByName && "Add --show-hidden to see what its name hides";
 }
 

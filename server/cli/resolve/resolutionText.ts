@@ -9,6 +9,7 @@ import type { Plan, PlanFinding, Resolution } from "../../unit/types/public.ts";
 import {
   describeBesideRows,
   type FindingLayout,
+  formatHiddenChoice,
   isSaidByRows,
   locateFinding,
   rankFinding,
@@ -92,6 +93,7 @@ function formatFieldRows(field: LeftOutField, options: ResolveTextOptions): read
   return [
     ...formatRows(nameRows(rows.map((row) => ({ ...row, place, rank: rankFinding(finding) }))), options),
     ...(isSaidByRows(finding, rows) ? [] : formatProse("  ", sentence, options)),
+    ...formatHiddenChoice(finding, options),
     ...pointToVerbose(rows.reduce((sum, row) => sum + describeValues(row, options).foldedCount, 0)),
   ];
 }

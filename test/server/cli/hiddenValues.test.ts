@@ -190,7 +190,7 @@ describe("--show-hidden", () => {
     expect(await printShown(secret, theirs)).not.toContain("planted");
   });
 
-  test.each(["check -o text"])("is named beside a hidden choice by %s", async (report) => {
+  test.each(["check -o plan", "check -o text", "resolve"])("is named beside a hidden choice by %s", async (report) => {
     const print = async (key: string, value: string) =>
       (
         await setUp(`kind: ConfigMap\ndata:\n  ${key}: ${value}1\n`, `data:\n  ${key}: ${value}2 # ${hand}\n`).run(
