@@ -27,10 +27,13 @@ export function findChartSecrets(
   );
 }
 
+/** Helm refuses a flag with more levels of keys. */
+const maxDepth = 32;
+
 /** Puts a flag's value under its keys. The indexes of lists are left out, since they name nothing. */
 function toValues({ flag, keys, source, text, value }: FlagAssignment): Value {
   const assigned = value ?? (flag === "--set-json" ? parseJson(text).value : text.replace(/^\{|\}$/g, "").split(","));
   const name = keys.length === 0 ? "" : source.slice(0, source.indexOf("="));
   const allKeys = name.split(/(?<!\\)\.|\[\d+\]/).filter((key) => key !== "");
-  return allKeys.reduceRight<Value>((child, key) => new Map([[key, child]]), assigned);
+  return allKeys.slice(-maxDepth).reduceRight<Value>((child, key) => new Map([[key, child]]), assigned);
 }
