@@ -63,7 +63,7 @@ import { concernsRemoval } from "./removal.ts";
 import { keepPolicyInstruction, listFellowPlaceholders, needsSecretKeyInFile } from "./secretPlaceholders.ts";
 import { explainSharedRemoval, listAnchorPartners } from "./sharedTexts.ts";
 import { withApplyOptions } from "./steps.ts";
-import { findLiveValueWithoutDefaults } from "./withoutDefaults.ts";
+import { withoutDefaults } from "./withoutDefaults.ts";
 
 /** The proposals for one intent, best first. Memoized. */
 export function listProposals(dispute: Dispute, intent: Intent): readonly Proposal[] {
@@ -257,10 +257,12 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
   if (isSuppliedByCluster(snapshot, field) || isInjectedCertificate(snapshot, path)) return [];
   if (live === undefined) return judgeDisputedRemoval(dispute).need === undefined ? [{ leaving: "removal" }] : [];
   if (live === null || sent === undefined || equalValues(live, sent)) return [];
-  // A conflict ends only if the file has the defaults too, since the server compares before it fills them in.
-  const withoutDefaults = dispute.kind === "conflict" ? undefined : findLiveValueWithoutDefaults(snapshot, field);
-  const values = withoutDefaults === undefined ? [live] : [withoutDefaults, live];
-  return values.map((value) => withCoupledWrites({ path, value }, listPartnersOfLiveValue(dispute)));
+  return [
+    withCoupledWrites(
+      { path, value: withoutDefaults(snapshot, { path, value: live }) },
+      listPartnersOfLiveValue(dispute),
+    ),
+  ];
 }
 
 function withAnchorPartners(snapshot: Snapshot, steps: Steps): Steps {

@@ -3,17 +3,24 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isCollection, isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { pairEditedItems } from "../../../shared/manifest/pairEditedItems.ts";
+import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { withDefaults } from "../../../shared/ownership/model/defaults.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
+import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 
-/** The live value without the defaults that the file's items leave out. Undefined if it has none. */
-export function findLiveValueWithoutDefaults(snapshot: Snapshot, { path, live }: FieldConflict): Value | undefined {
-  const written = valueAtPath(snapshot.object.value, path, snapshot.kind.type);
-  if (written === undefined || live === undefined || !isCollection(written)) return undefined;
+/**
+ * A live value without the defaults that the file's items leave out. A server-side apply without force needs them,
+ * since it looks for conflicts before the server fills them in.
+ */
+export function withoutDefaults(snapshot: Snapshot, { path, value: live }: FieldValueWrite): Value {
+  const { applier, object, kind } = snapshot;
+  const mayConflict = !applier.decided || (applier.with === "server-side" && applier.force !== true);
+  const written = valueAtPath(object.value, path, kind.type);
+  if (mayConflict || written === undefined || !isCollection(written)) return live;
   const value = omitDefaults(written, withDefaults(snapshot, path, written).value, live);
-  return equalValues(value, live) ? undefined : value;
+  // A default may follow from a value that was changed.
+  return isStoredAs(snapshot, path, value, live) ? value : live;
 }
 
 /** `stored` is the written value with its defaults. */
