@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
 import { parse } from "yaml";
 import { removeUnownedActionKind } from "../../server/editor/lsp/protocol.ts";
+import { noChoice, type ReviewScope } from "../../shared/protocol/review.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { applyFileEdits, clickResolution, requestReview } from "../support/review.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
@@ -79,9 +80,21 @@ async function click(editor: LspClient, uri: string, action: CodeAction): Promis
   const [argument] = action.command?.arguments ?? [];
   if (argument?.intent === undefined && argument?.removal === undefined) return undefined;
   const { field, intent } = argument;
-  const scope = intent === undefined ? argument : { uri, focus: { field }, choices: { [field]: intent } };
-  const [file] = (intent && (await clickResolution(editor, action))) || (await requestReview(editor, scope)).files;
+  const clicked = intent && (await clickResolution(editor, action));
+  const [file] =
+    clicked || (await requestReview(editor, intent ? await chooseOnly(editor, uri, field, intent) : argument)).files;
   return file && applyFileEdits(file);
+}
+
+/** The review of one field also lists the apply's other fields, which are left open here. */
+async function chooseOnly(editor: LspClient, uri: string, field: string, intent: string): Promise<ReviewScope> {
+  const { rows } = await requestReview(editor, { uri, focus: { field } });
+  const otherRows = rows.filter(({ id, coupledIds }) => ![id, ...coupledIds].includes(field));
+  return {
+    uri,
+    focus: { field },
+    choices: { ...Object.fromEntries(otherRows.map(({ id }) => [id, noChoice])), [field]: intent },
+  };
 }
 
 /** Every line that the named changes do not own is there as it was, and no line is new. */
@@ -132,7 +145,9 @@ test.each(sampleInShortRun("decorated manifests", [...draws.entries()], 8))(
       expect(edited, context).not.toContain(filledValues.DB_PASSWORD);
       expect(checkLines(manifest, edited.split(newline).slice(header.length, -1), named, removes), context).toBe(true);
       const after = read(edited);
-      const places = named.map(getChange).flatMap(({ places, field }) => (removes && field ? [field] : places));
+      const places = named
+        .map(getChange)
+        .flatMap(({ places, parent }) => (removes && parent ? [parent, ...places] : places));
       const differences = listDifferences(object, after);
       expect(differences, context).not.toEqual([]);
       for (const keys of differences) {
@@ -152,7 +167,7 @@ test.each(sampleInShortRun("decorated manifests", [...draws.entries()], 8))(
       const { offers, obstacle } = getChange(name);
       const isOwn = ({ removedBy, text }: (typeof manifest.lines)[number]) =>
         removedBy.includes(name) && /\w:/.test(text.split("#")[0] ?? "");
-      const ownIndex = manifest.lines.findIndex(isOwn);
+      const ownIndex = name === "logLevel" ? manifest.lines.findLastIndex(isOwn) : manifest.lines.findIndex(isOwn);
       const lineIndex = ownIndex >= 0 ? ownIndex : manifest.lines.findIndex((line) => line.text.includes("*image"));
       const lineText = manifest.lines[lineIndex]?.text ?? "";
       const caret = { line: header.length + lineIndex, character: lineText.search(/\w/) };

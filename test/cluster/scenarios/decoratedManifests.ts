@@ -10,8 +10,8 @@ export interface ForeignChange {
   /** The places that the other manager sets to `value`. */
   readonly places: readonly Keys[];
   readonly value: unknown;
-  /** The field that a removal takes out, if that is not each of the places. */
-  readonly field?: Keys;
+  /** The parent that a removal may take out as a whole. */
+  readonly parent?: Keys;
   /** The choices that the menu must have as edits. */
   readonly offers: readonly ("Take theirs" | "Remove")[];
   /** What the reason for a missing Take theirs must say. */
@@ -109,8 +109,8 @@ spec:
         - name: web
           image: ${hasAnchors ? "*image" : "web:1.4 ⟨image⟩"}
           ${args}
-          env:
-            - name: LOG_LEVEL
+          env: ⟨-logLevel⟩
+            - name: LOG_LEVEL ⟨-logLevel⟩
               value: \${LOG_LEVEL} ⟨-logLevel⟩
           ports:
             ${port}
@@ -142,10 +142,10 @@ spec:
         offers: isImageShared ? [] : ["Take theirs"],
         ...(isImageShared && { obstacle: /anchor &image/ }),
       },
-      workers: { ...setAt([...web, "args", 1], "--workers=8"), field: [...web, "args"] },
+      workers: { ...setAt([...web, "args", 1], "--workers=8"), parent: [...web, "args"] },
       portName: setAt([...web, "ports", 0, "name"], "http-web"),
       period: setAt([...web, "readinessProbe", "periodSeconds"], 7, hasAnchors ? ["Take theirs"] : both),
-      logLevel: setAt([...web, "env", 0, "value"], "debug", []),
+      logLevel: { ...setAt([...web, "env", 0, "value"], "debug", []), parent: [...web, "env"] },
     },
   };
 }
