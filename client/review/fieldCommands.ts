@@ -24,7 +24,7 @@ export function registerFieldCommands(host: FeatureHost): void {
     const { files, message, line } = resolved;
     if (!(await editFiles(files))) return;
     await revealAndSaveEdits(files.map(({ uri }) => uri));
-    if (message !== undefined) void (line === undefined ? notify(message) : offerCommand(message, line));
+    if (message !== undefined) void (line === undefined ? notify(message) : offerCommand(host, message, line));
   }
 
   async function copyApply(scope: ReviewScope): Promise<void> {
@@ -42,8 +42,11 @@ export function registerFieldCommands(host: FeatureHost): void {
   );
 }
 
-async function offerCommand(message: string, line: string): Promise<void> {
-  if (await notify(message, { button: "Copy Command" })) await vscode.env.clipboard.writeText(line);
+/** A notification can vanish unread, so the output keeps the command. */
+async function offerCommand({ log }: FeatureHost, message: string, line: string): Promise<void> {
+  log.warn(`${message}\n${line}`);
+  const text = `${message} The Field Ownership output has it too.`;
+  if (await notify(text, { button: "Copy Command" })) await vscode.env.clipboard.writeText(line);
 }
 
 async function openReview({ uri, unitName, field, intent }: ResolveFieldParams): Promise<void> {

@@ -125,7 +125,13 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
     renderCaches,
     // The objects show which of the command's values are public.
     ...(deployCommand !== undefined && { states: true }),
-    resolutions: { tries, choose, verifiesResult: true, sharesEdits: output === "text" },
+    resolutions: {
+      tries,
+      choose,
+      verifiesResult: true,
+      sharesEdits: output === "text",
+      commandFolder: environment.cwd,
+    },
   });
   const quit = (): number => failWith(environment, "nothing was written: you quit", exitCodes.findings);
 

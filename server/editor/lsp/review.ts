@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import {
   acceptReviewRequest,
   compareFieldRequest,
@@ -148,14 +149,15 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
   handleRequest(context, resolveFieldRequest, null, async (session, params) => {
     const { uri, intent } = params;
     const finding = await findFinding(session, params);
-    const tried = finding && (await contestedFields.tryNow(session, uri, finding));
+    if (finding === undefined) return null;
+    const tried = await contestedFields.tryNow(session, uri, finding);
     if (tried?.offers.find((offer) => offer.intent === intent)?.needsReview !== false) return null;
     const resolution = tried.resolutions.find((candidate) => candidate.intent === intent);
     if (resolution === undefined) return null;
     const { files, commands } = resolution;
     return {
       files: toEditedFiles(files),
-      message: describeLaterApplies(resolution, tried.others),
+      message: describeLaterApplies(resolution, formatShortFieldPath(finding.path), tried.others),
       line: commands[0]?.line,
     };
   });
@@ -175,14 +177,18 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
   }
 }
 
-function describeLaterApplies({ commands: [command], chartCaveat }: Resolution, others: string): string | undefined {
+function describeLaterApplies(
+  { commands: [command], chartCaveat }: Resolution,
+  fieldName: string,
+  others: string,
+): string | undefined {
   const sentences: string[] = [];
   if (command !== undefined)
     sentences.push(
-      `The field is still shared with ${others}, so your next edit of it would conflict.`,
+      `${fieldName} is still shared with ${others}, so your next edit of it would conflict.`,
       `To ${command.purpose}, run one command${command.lacksContext ? " against its cluster" : ""} before you apply.`,
     );
-  if (chartCaveat !== undefined) sentences.push(`Your values set the field now, so ${chartCaveat}.`);
+  if (chartCaveat !== undefined) sentences.push(`Your values set ${fieldName} now, so ${chartCaveat}.`);
   return sentences.join(" ") || undefined;
 }
 

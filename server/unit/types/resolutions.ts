@@ -38,6 +38,8 @@ export interface ResolutionRequest {
    * commands then cover all these fields, so this is only for a caller that does not show them.
    */
   readonly sharesEdits?: boolean;
+  /** The folder in which the commands are run. Without it, they name files by their absolute paths. */
+  readonly commandFolder?: string | undefined;
   /** Is called before each search of a chart, which may take seconds. `position` starts at 1. */
   readonly onChartSearch?: (position: number, fieldCount: number) => void;
   /** Whether a unit with this many disputed fields is tried. By default each is. */

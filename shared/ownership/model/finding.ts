@@ -195,7 +195,7 @@ export interface ProjectRule {
 export interface AdvisedCommand {
   /** One shell line, without a trailing newline, so that pasting does not run it. */
   readonly line: string;
-  /** What the command does, in at most 44 characters that follow "Copy command to": "annotate the live object". */
+  /** What the command does, in a few words that follow "Copy command to": "annotate the live object". */
   readonly purpose: string;
   /** What the command does. A finding keeps its command only if the simulation of this effect shows no harm. */
   readonly effect: CommandEffect;
@@ -223,6 +223,8 @@ export interface AdvisedCommand {
   readonly isOptional?: true;
   /** The fields that the command takes out of the entries of edits by hand. */
   readonly freedPaths?: readonly FieldPath[];
+  /** The fields that the command takes out of the last-applied annotation. */
+  readonly forgottenPaths?: readonly FieldPath[];
   /** Set if `line` has placeholders for hidden values, and does not run until the user fills those in. */
   readonly hasHiddenValues?: true;
   /** Set if the command sends a JSON patch, which can then be written to a file. */

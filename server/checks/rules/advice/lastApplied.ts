@@ -30,8 +30,10 @@ import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
 import { createMergeKeyTests, createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { buildKubectlPipeline } from "./tool.ts";
 
 /** What `buildLastAppliedRemoval` does, for use in advice. */
@@ -41,8 +43,8 @@ export const lastAppliedRemovalInstruction = "make kubectl forget that it set th
  * Builds the command that removes `paths` from the last-applied annotation, along with the other fields that the file
  * leaves to other managers.
  *
- * `set-last-applied -f FILE` would be shorter. But it would remove from the annotation all fields that the file no
- * longer has, and no apply would then delete those fields from the live object.
+ * The command reads no file, so it may run before or after the edit. Where the edits of a whole apply are known,
+ * `composeSetLastApplied` may find a shorter one.
  */
 export function buildLastAppliedRemoval(
   snapshot: Snapshot,
@@ -55,14 +57,20 @@ export function buildLastAppliedRemoval(
 export function buildExactRemoval(snapshot: Snapshot, paths: readonly FieldPath[]): AdvisedCommand | undefined {
   const patchArgs = buildPatchArguments(snapshot, paths);
   const annotation = `${printJson(withoutFields(readLastApplied(snapshot), paths, snapshot.kind.type))}\n`;
-  return (
+  const command =
     patchArgs &&
     buildKubectlPipeline(snapshot, "edit the last-applied annotation", toLastAppliedEffect(annotation), (resource) => [
       ["apply", "view-last-applied", resource],
       ["patch", "--local", "-f-", ...patchArgs, "-ojson"],
       ["apply", "set-last-applied", "-f-"],
-    ])
-  );
+    ]);
+  return command && { ...command, forgottenPaths: paths };
+}
+
+/** Words the purpose of a command that takes these fields out of the last-applied annotation. */
+export function describeForgetting(paths: readonly FieldPath[]): string {
+  const names = [...new Set(paths.map((path) => formatShortFieldPath(path)))];
+  return `make kubectl forget that it set ${names.length > 2 ? `${names.length} fields` : formatList(names)}`;
 }
 
 /** The effect of setting the last-applied annotation, or of removing it with null. */

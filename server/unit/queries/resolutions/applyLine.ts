@@ -19,7 +19,7 @@ export function composeApplyLine(
 ): string | undefined {
   if (options.length === 0 || options.some(({ kind }) => kind !== "force")) return undefined;
   const savedFiles = scopes.flatMap(
-    (scope) => describeFileForCommand(scope.context.analysis, scope.file, findSource(scope, folder)) ?? [],
+    (scope) => describeFileForCommand(scope.context.analysis, scope.file, findKubectlSource(scope, folder)) ?? [],
   );
   const [first, ...others] = savedFiles;
   if (first === undefined || savedFiles.length < scopes.length) return undefined;
@@ -29,7 +29,11 @@ export function composeApplyLine(
   });
 }
 
-function findSource({ file, build }: FixScope, folder: string | undefined): SavedFile["source"] | undefined {
+/** Returns the arguments with which kubectl reads the scope, as seen from `folder`. */
+export function findKubectlSource(
+  { file, build }: FixScope,
+  folder: string | undefined,
+): SavedFile["source"] | undefined {
   if (build === undefined) return file.path === undefined ? undefined : ["-f", toCommandPath(file.path, folder)];
   const isOverlay = build.deployer === undefined && path.basename(build.path) === "kustomization.yaml";
   return isOverlay ? ["-k", toCommandPath(path.dirname(build.path), folder)] : undefined;

@@ -20,6 +20,7 @@ import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
 import { buildDiffsByFinding } from "./findingDiffs.ts";
 import { createJointTrialFinder } from "./jointTrials.ts";
 import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
+import { shortenCommands } from "./shortCommands.ts";
 
 export interface ResolvedUnit {
   /** Returns an object of the unit with the reports of its disputes. */
@@ -47,6 +48,7 @@ export async function resolveUnit(
     completedFindings.size === 0
       ? undefined
       : await tryChoices(objects, listChoices(resolved), true, noChange, request.verifiesResult && onDryRun);
+  const recipe = trial && (await toRecipe(objects, trial, request.commandFolder));
   return {
     complete(object) {
       const verified = trial && "dryRuns" in trial ? trial.dryRuns.get(object) : undefined;
@@ -60,7 +62,7 @@ export async function resolveUnit(
         });
       return { ...object, findings, ...(verified && { verified }) };
     },
-    recipe: trial && toRecipe(trial),
+    recipe,
   };
 }
 
@@ -111,8 +113,12 @@ function listChoices(resolved: readonly ResolvedDispute[]): readonly Choice[] {
   return resolved.flatMap(({ choice }) => choice ?? []);
 }
 
-function toRecipe(trial: Trial | SimulationFailure): Recipe {
+async function toRecipe(
+  objects: readonly UnitObject[],
+  trial: Trial | SimulationFailure,
+  commandFolder: string | undefined,
+): Promise<Recipe> {
   return "failure" in trial
     ? { kind: "failed", reason: trial.failure }
-    : { kind: "tried", ...trial.preview, isAccepted: trial.isAccepted };
+    : { kind: "tried", ...(await shortenCommands(objects, trial, commandFolder)), isAccepted: trial.isAccepted };
 }

@@ -28,6 +28,7 @@ import type { LocatedUnownedField, ReviewRequest, UnitRemoval } from "../../type
 import { composeApplyLine } from "../resolutions/applyLine.ts";
 import { composeHelmLine } from "../resolutions/helmLine.ts";
 import type { ResolvedDispute } from "../resolutions/resolveDispute.ts";
+import { shortenCommands } from "../resolutions/shortCommands.ts";
 import { chooseUnasked, isInScope, maxDisputes, selectDisputes } from "./disputeChoices.ts";
 import {
   getFieldId,
@@ -186,7 +187,7 @@ async function combineSteps(
   const options = trial.preview.options
     .filter(({ enablesEdits }) => !trial.hasOpenConflict || enablesEdits)
     .map((option) => (option.enablesEdits === "postRenderer" ? { ...option, text: "the post-renderer" } : option));
-  const preview = { ...trial.preview, options };
+  const preview = { ...(await shortenCommands(objects, trial, review?.commandFolder)), options };
   const verdict =
     (isReviewed ? askForChoices(resolved) : undefined) ??
     (await judgeApply(scope, extent, steps, preview.options, preview.effects));
