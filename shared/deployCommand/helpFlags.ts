@@ -8,6 +8,11 @@ const helmFlagPattern = /^ {2}(?:-(\w), | {4})--([\w-]{1,60})(?: ([^\s[]{1,60}))
 /** Matches a line such as `    -f, --filename=[]:`, in which the default follows the name. */
 const kubectlFlagPattern = /^ {2,6}(?:-(\w), )?--([\w-]{1,60})=(.{0,200}):\r?$/gm;
 
+/** Lists the arguments with which the tool prints the command's flags. kubectl has a page for those of all commands. */
+export function listHelpCommands({ tool, action }: DeployCommand): readonly (readonly string[])[] {
+  return [[action, "--help"], ...(tool === "kubectl" ? [["options"]] : [])];
+}
+
 /** Nothing is known of what such a flag does, so its value may be a login. */
 export function parseHelpFlags(tool: DeployCommand["tool"], help: string): readonly ToolFlag[] {
   const valueSyntax = { value: "VALUE", isCredential: true };

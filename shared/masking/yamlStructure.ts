@@ -50,9 +50,9 @@ function markNodes(root: YamlNode, mark: (range: Range, marking: Marking) => voi
       const isBlock = node.style === "literal" || node.style === "folded";
       const isAmount = node.anchor === undefined && amountPattern.test(node.text) && !isBlock;
       // An address may hold a login, and a block's header a comment.
-      const isSettingValue =
+      const isSetting =
         showsOwnSettings && deployerSettingPattern.test(path) && !/[@\n]|:\/\//.test(node.text) && !isBlock;
-      mark(node, (isSwitch || isAmount || isSettingValue) && node.tag === undefined ? "shown" : "hidden");
+      mark(node, (isSwitch || isAmount || isSetting) && node.tag === undefined ? "shown" : "hidden");
     } else
       for (const { key, value } of node.entries) {
         const name = getText(key) ?? "";

@@ -21,7 +21,10 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/io/files/index/undeployedFiles.ts",
     "server/checks/fixes/skipCrds.ts",
   ],
-  "Each program has its own rules for the flags of a deploy command.": ["shared/deployCommand/flagValues.ts"],
+  "Each program has its own rules for the flags of a deploy command.": [
+    "shared/deployCommand/flagValues.ts",
+    "shared/deployCommand/helpFlags.ts",
+  ],
   "A tool's error text is read or printed.": ["server/cli/reports/textReport.ts"],
   "A temporary file is recognized by the name that its tool gives it.": ["server/editor/kubectlEdit/editFiles.ts"],
   "A program is run with its own arguments.": [

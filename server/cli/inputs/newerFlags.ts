@@ -5,7 +5,7 @@ import path from "node:path";
 import type { DeployCommand, ToolFlag } from "../../../shared/deployCommand/command.ts";
 import { listFlagsWithEffect } from "../../../shared/deployCommand/fields.ts";
 import { toWords } from "../../../shared/deployCommand/flagSyntax.ts";
-import { parseHelpFlags } from "../../../shared/deployCommand/helpFlags.ts";
+import { listHelpCommands, parseHelpFlags } from "../../../shared/deployCommand/helpFlags.ts";
 import { parseDeployCommand } from "../../../shared/deployCommand/parseCommand.ts";
 import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
 import { mebibyte } from "../../../shared/inputLimits.ts";
@@ -24,9 +24,8 @@ export async function findNewerFlags(
   if ("problem" in tool) return [];
   // Without a kubeconfig, a wrapper that chooses kubectl by the server's version contacts no cluster.
   const env = { ...tool.env, KUBERC: "off", KUBECONFIG: os.devNull };
-  const helpCommands = [[command.action, "--help"], ...(command.tool === "kubectl" ? [["options"]] : [])];
   const results = await Promise.all(
-    helpCommands.map((args) =>
+    listHelpCommands(command).map((args) =>
       runProgram(tool.path, args, { cwd: path.dirname(tool.path), env, maxMs: 10_000, maxBytes: mebibyte }),
     ),
   );
