@@ -16,7 +16,7 @@ interface DiffLineOptions {
 
 const colorsBySide = { theirs: "blue", mine: "green" } as const;
 
-export const sideWidth: number = "theirs  ".length;
+const sideWidth = "theirs  ".length;
 
 /** The lines are sanitized, and may have colours. */
 export function formatDiffLines(diff: FieldDiff | undefined, options: DiffLineOptions): readonly string[] {
