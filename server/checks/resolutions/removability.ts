@@ -4,7 +4,7 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { type FieldPath, getFieldName } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, getFieldName } from "../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import { asMap, someString, type Value } from "../../../shared/fieldpath/value.ts";
 import { hasServerMetadata } from "../../../shared/manifest/savedDocuments.ts";
@@ -12,6 +12,7 @@ import { areControllers } from "../../../shared/ownership/consequences/controlle
 import {
   compareLiveValueWithDefault,
   findDefaultOfLiveField,
+  replicasPath,
   withDefaults,
 } from "../../../shared/ownership/model/defaults.ts";
 import { isPatchedFromUnreadRelease } from "../../../shared/ownership/model/releaseState.ts";
@@ -27,6 +28,7 @@ import { isRequiredField } from "../../../shared/ownership/prediction/withoutFie
 import { isValidEdit } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { findFlippingField } from "../rules/advice/flippingField.ts";
 import { isWebhookFailurePolicy } from "../rules/advice/installOnly.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import { type FieldToLeave, getInitialReplicas, isSuppliedByCluster, withoutManifestFields } from "./leaveField.ts";
@@ -185,7 +187,12 @@ function findRefill(snapshot: Snapshot, field: FieldToLeave): LiveLoss["refill"]
   const mayHaveWrittenOnce = managers
     .map((owner) => classifyManager(snapshot, owner))
     .some(({ kind, evidence }) => kind === "injector" && evidence !== undefined);
-  if (mayHaveWrittenOnce || describeRemovalHarm(snapshot, path) !== undefined) return undefined;
+  if (mayHaveWrittenOnce) return undefined;
+  const harm = describeRemovalHarm(snapshot, path);
+  // A manager that was seen to write the field back also ends a cut of the replicas.
+  if (findFlippingField(snapshot, path) !== undefined && (harm === undefined || equalPaths(path, replicasPath)))
+    return "later";
+  if (harm !== undefined) return undefined;
   // A null deletes the field with every apply, so one more reset costs nothing, whichever program wrote it.
   const isDeletedAnyway = valueAtPath(snapshot.object.value, path, snapshot.kind.type) === null;
   return areControllers(snapshot, managers) || (isDeletedAnyway && !isManualEdit(snapshot, managers))
