@@ -56,7 +56,7 @@ const maxLineComparisons = 100_000;
 
 /**
  * A variable that never reached the cluster is either filled in, or new in a script. It is taken as filled in if a
- * live line has other text in its place. A text in which another variable did arrive is a script, and proves nothing.
+ * live line has other text in its place. A text in which such a variable did arrive is a script, and proves nothing.
  */
 function withUnappliedVariables(object: ManifestObject, live: LiveObject, hasDeployer: boolean): ManifestObject {
   const texts = [...collectTexts([object.value])];
@@ -69,12 +69,24 @@ function withUnappliedVariables(object: ManifestObject, live: LiveObject, hasDep
   if (hasDeployer) return doubted;
   const filled = withFilledVariables(doubted);
   const writtenLines = new Set(splitLines(texts));
-  const newLines = listLiveLines(live).filter((line) => !writtenLines.has(line) && listVariables(line).length === 0);
-  const templates = splitLines(textsWithVariables.filter((text) => listVariables(text).every(isUnapplied)))
+  const writtenVariables = new Set(textsWithVariables.flatMap(listVariables));
+  // A live line with a variable that the file lacks was edited, and not filled in.
+  const hasOtherVariable = (line: string): boolean => listVariables(line).some((name) => !writtenVariables.has(name));
+  const newLines = listLiveLines(live).filter((line) => !writtenLines.has(line) && !hasOtherVariable(line));
+  const isScript = (text: string): boolean => {
+    const variables = listVariables(text);
+    // Many tools fill in only the variables with braces, and leave a script's `$VAR` alone.
+    return !(variables.some(hasBraces) ? variables.filter(hasBraces) : variables).every(isUnapplied);
+  };
+  const templates = splitLines(textsWithVariables.filter((text) => !isScript(text)))
     .map((line) => splitAroundPlaceholders(line, filled))
     .filter((parts) => parts.length > 1);
   const fitsNewLine = (parts: readonly string[]): boolean =>
     newLines.some((line) => readFilledTexts(line, parts) !== undefined);
   const affordableCount = Math.ceil(maxLineComparisons / Math.max(newLines.length, 1));
   return templates.slice(0, affordableCount).some(fitsNewLine) ? filled : doubted;
+}
+
+function hasBraces(variable: string): boolean {
+  return variable.startsWith("${");
 }

@@ -83,8 +83,10 @@ function replacesPlaceholder({ object: written, kind }: Snapshot, { path, value 
   const existing = valueAtPath(object.value, existingPath, kind.type);
   const replacedPath = isCollection(existing) ? path : existingPath;
   if (!hasPlaceholderAtOrBelow(object, replacedPath, kind.type)) return false;
-  const placeholders = [...collectLines(valueAtPath(object.value, path, kind.type))].filter(
-    (line) => nameContainsPlaceholder(line) || stringHasPlaceholder(object, line, undefined),
+  const placeholders = [...collectLines(valueAtPath(object.value, path, kind.type))].filter((line) =>
+    object.unappliedVariables === undefined
+      ? nameContainsPlaceholder(line)
+      : stringHasPlaceholder(object, line, undefined),
   );
   const lines = collectLines(value);
   return placeholders.length === 0 || placeholders.some((line) => !lines.has(line));

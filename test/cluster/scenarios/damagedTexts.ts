@@ -185,6 +185,14 @@ export const damagedTexts: readonly DamagedText[] = [
     title: /^Take theirs: the file has a placeholder there/,
   },
   {
+    name: "a placeholder in a script stays, beside the script's own variables and tags",
+    manifest: `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: NAME\ndata:\n  run: |\n    login $USER \${DB_PASSWORD}\n    echo "<b>1</b>"\n`,
+    changes: { "/data/run": 'login $USER example-4f9a-77c1\necho "<b>2</b>"\n' },
+    line: "run",
+    title: /^Take theirs/,
+    edit: ["<b>1", "<b>2"],
+  },
+  {
     name: "the removal of all fields keeps the value of a |+ text",
     manifest: banner,
     changes: { "/data/token": "filled", "/data/address": "filled" },
