@@ -1,5 +1,7 @@
 /** What the plan says of Helm's flags for failures and replacement, beside what the real Helm then does. */
 import { describe, expect, test } from "vitest";
+import { sampleInShortRun } from "../support/shortRun.ts";
+import { openInSession } from "./editorSession.ts";
 import { installPackedRelease, type PackedRelease } from "./packedRelease.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -38,7 +40,7 @@ const patch = (name: string, data: string): string => `kubectl patch cm ${name} 
 const hotfix = patch("limits", '{"rate": "high"}');
 const addedKey = patch("limits", '{"burst": "high"}');
 
-test.each([
+const conflicts = [
   [
     hotfix,
     "--set=extra=1",
@@ -87,19 +89,39 @@ test.each([
     "Helm then rolls back to the failed revision 2, not to 1, and that may fail too.",
     { mode: "new", hasExtra: false, rollback: "failed" },
   ],
-])("after %s, a conflict of Helm 4 with %s", async (history, flags, sentence, result) => {
-  const release = await installPackedRelease(cluster, "helm4", chart);
-  await release.shell(history);
-  const command = `${upgrade} --set=mode=new ${flags}`;
-  expect(await printPlan(release, command)).toContain(sentence);
-  expect(await runFailing(release, command)).toEqual(result);
-});
+] as const;
+
+test.each(sampleInShortRun("failed upgrades", conflicts, 3))(
+  "after %s, a conflict of Helm 4 with %s",
+  async (history, flags, sentence, result) => {
+    const release = await installPackedRelease(cluster, "helm4", chart);
+    await release.shell(history);
+    const command = `${upgrade} --set=mode=new ${flags}`;
+    expect(await printPlan(release, command)).toContain(sentence);
+    expect(await runFailing(release, command)).toEqual(result);
+  },
+);
 
 test("whether the rollback conflicts is left open if the release is not read", async () => {
   const release = await installPackedRelease(cluster, "helm4", chart);
   await release.shell(hotfix);
   const { stdout } = await release.run(`check -o plan --read-release=false -- ${upgrade} --set=mode=new --atomic`);
   expect(stdout.replace(/\s+/g, " ")).toContain("other object back, and the rollback may fail on the same conflict.");
+});
+
+test("atomic of a helmfile, and --atomic in helmFlags, are followed too, also in the editor", async () => {
+  const { shell, write, run, namespace, root, kubeconfig, variables } = await installPackedRelease(cluster, "helm4", chart);
+  await shell(`${hotfix} && tar -xzf queue-1.0.0.tgz`);
+  const sentence = /rolls the other object back, and the rollback\s+fails/;
+  write("new.yaml", "mode: new\n");
+  const place = `namespace: ${namespace}, values: [new.yaml]`;
+  write(".field-ownership.yaml", `paths:\n- {path: queue/**, release: queue, ${place}, helmFlags: [--atomic]}\n`);
+  expect((await run("check -o plan --helm queue")).stdout).toMatch(sentence);
+  const { status } = await openInSession(root, "new.yaml", kubeconfig, variables, { readsReleases: true });
+  expect(status?.tooltip).toMatch(sentence);
+  await shell("rm .field-ownership.yaml");
+  write("helmfile.yaml", `helmDefaults: {atomic: true}\nreleases:\n- {name: queue, chart: ./queue, ${place}}\n`);
+  expect((await run("check -o plan --helmfile helmfile.yaml")).stdout).toMatch(sentence);
 });
 
 test("an install that fails on an adopted object is uninstalled", async () => {

@@ -14,7 +14,6 @@ import {
   getRunVerdict,
   listFailures,
   listFindings,
-  willUnitFail,
 } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
@@ -27,11 +26,7 @@ import { describeDestination } from "./objectNames.ts";
 export function formatVerdict(run: PlanRun, resolveCommand: string | undefined, layout: Layout): readonly string[] {
   const verdict = getRunVerdict(run);
   const { loss } = verdict;
-  const sentences = [
-    describeResult(run, verdict),
-    findAfterFailure(run.plans, verdict),
-    loss && describeDataLoss(loss),
-  ];
+  const sentences = [describeResult(run, verdict), verdict.afterFailure, loss && describeDataLoss(loss)];
   const text = `${sentences.filter(Boolean).join(". ")}.`;
   return [...formatProse("", text, layout, "bold"), ...formatStep(run, resolveCommand, layout)];
 }
@@ -81,13 +76,6 @@ function describeResult(run: PlanRun, verdict: ApplyVerdict): string {
       return withDetails(`The ${subject}${isPromised ? promise : ""}`, details);
     }
   }
-}
-
-/** The sentence is about one apply, and about the failure of an object. A unit that fails as a whole writes nothing. */
-function findAfterFailure([plan, otherPlan]: readonly Plan[], { result }: ApplyVerdict): string | undefined {
-  return result !== "fails" || plan === undefined || otherPlan !== undefined || willUnitFail(plan)
-    ? undefined
-    : plan.afterFailure;
 }
 
 function withDetails(statement: string, details: readonly string[]): string {

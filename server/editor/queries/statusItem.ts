@@ -87,6 +87,7 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   if (appliers.length > 0) lines.push(`Applied ${formatList(appliers, 2)}`);
   lines.push(...listVerdictLines(plans));
   if (detail !== undefined) lines.push(detail);
+  if (summary.afterFailure !== undefined) lines.push(summary.afterFailure);
   const obstacle =
     outcome === "fail" || loss !== undefined ? undefined : findObstacle(objects, outcome === "notChecked");
   const hasVerdict =

@@ -47,6 +47,8 @@ export interface ApplyVerdict extends Summary {
   readonly findingCounts: Readonly<Record<Severity, number>>;
   /** How many fields the apply takes from others or from the user, unless the user has silenced that. */
   readonly harms: Readonly<Record<Extract<RowEffect, "undoes" | "overwrites" | "not-arriving">, number>>;
+  /** What the deployer leaves in the cluster after the failure, as a sentence. */
+  readonly afterFailure: string | undefined;
   readonly loss: DataLoss | undefined;
   /** Whether a finding counts for `--fail-on data-loss`. */
   readonly hasDataLossFinding: boolean;
@@ -94,6 +96,7 @@ function judge({ plans, changedFiles, isComplete = true }: JudgedRun): ApplyVerd
     otherErrorCount: plans.reduce((count, plan) => count + countOtherErrorsOf(plan), 0),
     findingCounts: countBySeverity(findings),
     harms: countHarms(plans),
+    afterFailure: findAfterFailure(plans),
     loss: findDataLoss(plans, findings),
     hasDataLossFinding: findings.some(({ dataLoss }) => dataLoss === true),
     hasUnwaivedFailure: plans.some(({ objects }) =>
@@ -126,6 +129,13 @@ function failsNow(plans: readonly Plan[]): boolean {
     plans.some(willUnitFail) ||
     listCountedObjects(plans).some(({ planned }) => planned.action === "fail" && !isDeferred(planned))
   );
+}
+
+/** The sentence counts all objects of one apply. A unit that fails as a whole writes none of them. */
+function findAfterFailure(plans: readonly Plan[]): string | undefined {
+  const [plan, otherPlan] = plans;
+  if (plan?.afterFailure === undefined || otherPlan !== undefined || plan.isPartial) return undefined;
+  return failsNow(plans) && !willUnitFail(plan) ? plan.afterFailure : undefined;
 }
 
 function isPossibleFailure(finding: PlanFinding): boolean {

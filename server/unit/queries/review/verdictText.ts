@@ -62,7 +62,9 @@ export function describePlan(subject: string, plan: Plan, options: readonly Opti
   const deletedNames = plan.objects
     .filter(({ action }) => action === "delete")
     .map(({ object }) => formatObjectKey(object));
-  const condition = options.length === 0 ? "" : ` if you ${options.map(describeOptionStep).join(", and ")}`;
+  const steps = options.length === 0 ? [] : [`you ${options.map(describeOptionStep).join(", and ")}`];
+  const conditions = [...steps, ...(plan.successConditions ?? [])];
+  const condition = conditions.length === 0 ? "" : ` if ${conditions.join(", and ")}`;
   return {
     outcome: "succeeds",
     text: `${subject} will succeed${condition}${deletedNames.length === 0 ? "" : `, and delete ${formatList(deletedNames)}`}`,
