@@ -48,7 +48,6 @@ import { noteNewExemptions } from "./dataKinds.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
 import { hasUnreadValues, haveOtherUnreadValues } from "./releaseValues.ts";
-import { listFormerKeys } from "./removedObjects.ts";
 import { createDataAccount, type DataAccount } from "./unaccountedData.ts";
 import { withUnresolvedChange } from "./unresolvedInputs.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
@@ -263,7 +262,8 @@ export function createBaseComparison(
       if (findClusterView !== undefined || !affectedIds.has(unit.id) || !getToolProfile(unit).keepsInventory)
         return undefined;
       const versions = await records.findVersions(unit);
-      return versions && listFormerKeys(unit, versions);
+      const hasRemoval = [...(versions?.differences.values() ?? [])].some(({ after }) => after.length === 0);
+      return hasRemoval ? versions?.formerKeys : undefined;
     },
     async refine(unit, prediction) {
       if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;

@@ -11,14 +11,16 @@ import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
+import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { hasSecretKindLine, maskSecret } from "../../../shared/masking/maskSecret.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { getObjectId, type ObjectId } from "../../repository/deployers/public.ts";
+import { type ApplyUnit, getObjectId, isSyncHook, type ObjectId } from "../../repository/deployers/public.ts";
 import { gapCauseByRefusalCode } from "../../repository/render/public.ts";
 import type { BuiltUnit, UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
@@ -46,6 +48,8 @@ export interface ObjectDifference {
 
 export interface ObjectVersions {
   readonly differences: ReadonlyMap<ObjectId, ObjectDifference>;
+  /** The objects of the base's rendering that a deployer may prune, and whose names are known. */
+  readonly formerKeys: readonly ObjectKey[];
   /**
    * Says whether an object is equal in base and head. `rendered`: both render the same, but some values are only known
    * at apply time. Undefined if the object differs or was not compared.
@@ -88,7 +92,8 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
   const references = was && is ? listChangedReferences(was, is) : [];
   const changedVariables = listChangedVariables(references);
   const versionsAfter = listVersions(sides.head, after);
-  const differences = new Map(listDifferences(before ? listVersions(sides.base, before) : [], versionsAfter));
+  const versionsBefore = before ? listVersions(sides.base, before) : [];
+  const differences = new Map(listDifferences(versionsBefore, versionsAfter));
   const equalities = new Map<ObjectId, "certain" | "rendered">();
   for (const [index, { key, value }] of versionsAfter.entries())
     if (!usesVariable(value, changedVariables))
@@ -99,6 +104,7 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
   const hiddenIdentities = new Set(is?.rendering.objects.map(({ hiddenIdentity }) => hiddenIdentity));
   return {
     differences,
+    formerKeys: was === undefined ? [] : listPrunableKeys(was.unit, versionsBefore),
     lacksHiddenObject: (was?.rendering.objects ?? []).some(
       ({ hiddenIdentity }) => hiddenIdentity !== undefined && !hiddenIdentities.has(hiddenIdentity),
     ),
@@ -109,6 +115,16 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
     ),
     hasChangedReferences: references.length > 0,
   };
+}
+
+function listPrunableKeys(unit: ApplyUnit, versions: readonly ObjectVersion[]): readonly ObjectKey[] {
+  return versions
+    .filter(({ extra, value }) => extra === undefined && !isHookOfUnit(unit, value))
+    .flatMap(({ key }) => (key.name === "" || nameContainsPlaceholder(`${key.namespace}/${key.name}`) ? [] : key));
+}
+
+export function isHookOfUnit(unit: ApplyUnit, value: Value): boolean {
+  return isSyncHook(unit, value) || (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined);
 }
 
 /** A separate function, so that the returned closure does not keep both renderings in memory. */

@@ -3,26 +3,22 @@
  * object is reported as deleted, as possibly deleted, as left behind in the cluster, or as a gap.
  */
 
-import type { Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
-import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
-  type ApplyUnit,
   getIdentityWithoutHash,
   getObjectId,
   getRepositoryRelativeName,
   getToolProfile,
   indexObjectKeys,
-  isSyncHook,
   resolvePrunedObjects,
   type SourceLocation,
 } from "../../repository/deployers/public.ts";
@@ -31,7 +27,7 @@ import type { Gap, Plan, PlannedObject, RuleSettings, UnappliedChange } from "..
 import { withNote } from "../ordering/model.ts";
 import type { Sides } from "./changedInputs.ts";
 import { judgeDataInChange } from "./dataKinds.ts";
-import { type ObjectVersion, type ObjectVersions, readWrittenObjects } from "./objectVersions.ts";
+import { isHookOfUnit, type ObjectVersion, type ObjectVersions, readWrittenObjects } from "./objectVersions.ts";
 import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
 
 export interface RemovalContext extends DiffRequest {
@@ -80,7 +76,7 @@ export async function reportRemovedObjects(
     const change = toUnappliedRemoval(plan, version);
     if (keptKeys.has(key)) unapplied.push(change);
     else if (!getToolProfile(unit).keepsInventory) leftByKubectl.push(version);
-    else if (isChartCrd || isHook(unit, value))
+    else if (isChartCrd || isHookOfUnit(unit, value))
       unapplied.push({
         ...change,
         note: `${unit.name} no longer has ${isChartCrd ? "" : "the hook "}${formatObjectKey(key)}`,
@@ -108,18 +104,6 @@ export async function reportRemovedObjects(
     { ...plan, objects, gaps, ...(unapplied.length > 0 && { unapplied }) },
     undeletedNames.length === 0 ? undefined : note,
   );
-}
-
-/** Lists the objects that only the base renders, that the deployer may prune, and whose names are known. */
-export function listFormerKeys(unit: ApplyUnit, { differences }: ObjectVersions): readonly ObjectKey[] {
-  return [...differences.values()]
-    .flatMap(({ before, after }) => (after.length === 0 ? before.slice(-1) : []))
-    .filter(({ extra, value }) => extra === undefined && !isHook(unit, value))
-    .flatMap(({ key }) => (key.name === "" || nameContainsPlaceholder(`${key.namespace}/${key.name}`) ? [] : key));
-}
-
-function isHook(unit: ApplyUnit, value: Value): boolean {
-  return isSyncHook(unit, value) || (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined);
 }
 
 /**

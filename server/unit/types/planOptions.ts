@@ -23,8 +23,8 @@ export interface PlanOptions {
   readonly links?: "affected" | "unaffected";
   readonly commit?: CommitView;
   /**
-   * The objects that the unit has in the base revision of a change, and no longer has. They are looked up in the
-   * cluster if the deployer's own record of what it applied is not read.
+   * The objects that the unit has in the base revision, if the change removes some. They stand in for the deployer's
+   * own record of what it applied if that is not read, so the removed ones are looked up by name.
    */
   readonly formerKeys?: readonly ObjectKey[] | undefined;
   /**
