@@ -110,7 +110,11 @@ test("whether the rollback conflicts is left open if the release is not read", a
 });
 
 test("atomic of a helmfile, and --atomic in helmFlags, are followed too, also in the editor", async () => {
-  const { shell, write, run, namespace, root, kubeconfig, variables } = await installPackedRelease(cluster, "helm4", chart);
+  const { shell, write, run, namespace, root, kubeconfig, variables } = await installPackedRelease(
+    cluster,
+    "helm4",
+    chart,
+  );
   await shell(`${hotfix} && tar -xzf queue-1.0.0.tgz`);
   const sentence = /rolls the other object back, and the rollback\s+fails/;
   write("new.yaml", "mode: new\n");
