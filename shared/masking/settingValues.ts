@@ -44,7 +44,8 @@ const loginPattern = /^(?:Bearer|Basic|Token) \S|^[\w.@-]{1,100}:(?![/ ]|\d{2,5}
 /** A long number is an amount only if it is round, since it may be a PIN. */
 function isAmount(text: string, maxDigits: number): boolean {
   const [digits = ""] = text.replace("-", "").split(".");
-  const isRound = digits.length <= 11 && /^[1-9]/.test(digits) && (digits.endsWith("00") || Number(digits) % 256 === 0);
+  const steps = digits.length <= 4 ? [100, 256] : [1_000, 1_024, 3_600];
+  const isRound = /^[1-9]/.test(digits) && steps.some((step) => Number(digits) % step === 0);
   return text.length <= 12 && (digits.length <= maxDigits || isRound);
 }
 

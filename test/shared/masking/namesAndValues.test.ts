@@ -52,7 +52,7 @@ const generated =
   mu_7Hq2LmZ9xKd4 admin:swordfish ABCD-1234-EFGH-5678 https://chat.example.com/hooks/T01/x7Kq9Zp2LmN4
   https://4f9a1c@errors.example.com/1 https://example.com/get?sig=x7Kq9Zp2`);
 
-const chosen = words("swordfish changeme correct-horse-battery Admin123 4711 123456 my.long.phrase");
+const chosen = words("swordfish changeme correct-horse-battery Admin123 4711 123456 73914500 my.long.phrase");
 
 describe("a credential stays hidden", () => {
   test.each(passwordNames)("%s, whatever it looks like", (name) => {
