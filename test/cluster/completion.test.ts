@@ -108,7 +108,7 @@ const patientBlame = "blame --request-timeout 2m";
 /** What is typed, and the last word after a Tab. */
 const cases: readonly (readonly [typed: string, completed: string])[] = [
   ["bla", "blame"],
-  ["blame --show", "--show-status"],
+  ["blame --show-s", "--show-status"],
   ["check --fail-on=da", "--fail-on=data-loss"],
   ["check --context wat", "watcher"],
   ["check -f overv", "overview.yaml"],

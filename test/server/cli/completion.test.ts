@@ -56,7 +56,7 @@ test.each([
   ["help bl", "blame :4"],
   ["nothing ", ":4"],
   ["-", "--help --version :4"],
-  ["blame --s", "--selector --show-status :4"],
+  ["blame --s", "--selector --show-status --show-hidden :4"],
   ["check --atom", ":4"],
   ["blame -o ", "text json :4"],
   ["check -o g", "github gitlab :4"],
