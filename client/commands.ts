@@ -39,7 +39,11 @@ import { chooseRole } from "./roles.ts";
 export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewer, diffView: DiffView): void {
   const { registerCommand } = vscode.commands;
   const confirmedClusters = new Set<string>();
+  const publishConnection = (): void =>
+    void vscode.commands.executeCommand("setContext", "fieldOwnership.isConnected", host.connections.list().length > 0);
+  publishConnection();
   host.register(
+    host.connections.onChange(publishConnection),
     registerCommand(connectCommand, (link?: DocumentPositionParams) => connect(host, link)),
     registerCommand("fieldOwnership.disconnect", () => disconnect(host.connections)),
     registerCommand(openLiveObjectCommand, (link?: DocumentPositionParams) =>

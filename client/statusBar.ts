@@ -14,6 +14,7 @@ import {
   showStatusMenuCommand,
   statusNotification,
 } from "../shared/messages.ts";
+import { fitStatus, fitWords, maxLineLength } from "../shared/protocol/fitText.ts";
 import { changesStatusUri, showChangesCommand } from "../shared/protocol/units.ts";
 import { findComparedUri } from "./comparison.ts";
 import { escapeUiText } from "./plainText.ts";
@@ -77,15 +78,19 @@ function toMenuCommand(reviewedUri: string | undefined): vscode.Command | string
   return { title: "Show Menu", command: showStatusMenuCommand, arguments: [location] };
 }
 
+const maxSecondLength = 26;
+
 /** `second` is a failure of other files after the active file's status, or that status after a loss of data. */
 function renderStatus(item: vscode.StatusBarItem, first: StatusBarState, second: StatusBarState | undefined): void {
   const { icon } = first;
   const isFailureElsewhere = second?.icon === "fails";
-  const remark = second && (isFailureElsewhere ? "other files fail" : `this file: ${second.text}`);
-  const tooltip = isFailureElsewhere ? `${first.tooltip}\nThe Changes view has more: ${second.text}` : first.tooltip;
+  const remark =
+    second && (isFailureElsewhere ? "other files fail" : `this file: ${fitWords(second.text, maxSecondLength)}`);
+  const fitted = fitStatus(first, maxLineLength - (remark === undefined ? 0 : ` · ${remark}`.length));
+  const tooltip = isFailureElsewhere ? `${fitted.tooltip}\nThe Changes view has more: ${second.text}` : fitted.tooltip;
   const remarkIcon = isFailureElsewhere ? `$(${codiconByStatus.fails}) ` : "";
   const suffix = remark === undefined ? "" : ` · ${remarkIcon}${escapeUiText(remark)}`;
-  item.text = `$(${codiconByStatus[icon]}) ${escapeUiText(first.text)}${suffix}`;
+  item.text = `$(${codiconByStatus[icon]}) ${escapeUiText(fitted.text)}${suffix}`;
   item.tooltip = tooltip;
   const spokenText = [first.text.replace(" · ", ", "), remark].filter(Boolean).join(", ");
   item.accessibilityInformation = { label: escapeUiText(`Field Ownership: ${spokenText}. ${tooltip}`), role: "button" };

@@ -125,7 +125,7 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
   },
   "owners.liveValues": {
     default: true,
-    description: "Tint each line that conflicts with another manager's value, and show the live value at its end.",
+    description: "Show the live value at the end of each line that conflicts with another manager's value.",
   },
   "fetch.allowedHosts": {
     default: [],

@@ -1,6 +1,6 @@
 /**
- * Editor decorations that show field managers: a note at the end of the current line, a tint and the live value on each
- * contested line, and a toggleable column like Git blame.
+ * Editor decorations that show field managers: a note at the end of the current line, the live value on each contested
+ * line, and a toggleable column like Git blame.
  */
 import * as vscode from "vscode";
 import { showStatusMenuCommand } from "../../shared/messages.ts";
@@ -27,17 +27,6 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
   const highlightDecoration = createTextEditorDecorationType({
     isWholeLine: true,
     backgroundColor: new vscode.ThemeColor("editor.wordHighlightBackground"),
-  });
-  // The tint is that of their side in a Git conflict, since green would look like success.
-  // High contrast has only the border.
-  const conflictDecoration = createTextEditorDecorationType({
-    isWholeLine: true,
-    backgroundColor: new vscode.ThemeColor("merge.incomingContentBackground"),
-    borderColor: new vscode.ThemeColor("merge.border"),
-    borderStyle: "solid",
-    borderWidth: "1px 0",
-    overviewRulerColor: new vscode.ThemeColor("editorOverviewRuler.incomingContentForeground"),
-    overviewRulerLane: vscode.OverviewRulerLane.Full,
   });
   let isColumnVisible = false;
 
@@ -69,10 +58,6 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     editor.setDecorations(
       noteDecoration,
       [...notesByLine].flatMap(([line, note]) => toInlineNote(document, line, note, lostLines.has(line))),
-    );
-    editor.setDecorations(
-      conflictDecoration,
-      liveValues.filter(({ isUndecided }) => isUndecided).map(({ line }) => new vscode.Range(line, 0, line, 0)),
     );
     const ownersByLine = new Map(isColumnVisible ? owners.map((lineOwners) => [lineOwners.line, lineOwners]) : []);
     const columnLines =
@@ -114,7 +99,6 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
   host.register(
     noteDecoration,
     highlightDecoration,
-    conflictDecoration,
     vscode.commands.registerCommand("fieldOwnership.toggleOwners", toggleOwnerColumn),
     host.serverResults.event(debouncedUpdate.schedule),
     vscode.window.onDidChangeVisibleTextEditors(debouncedUpdate.schedule),

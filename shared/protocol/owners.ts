@@ -15,7 +15,7 @@ export interface FieldOwners {
   readonly others: readonly string[];
   /** Whether the manager that applies this file owns the field. */
   readonly isOwn: boolean;
-  /** The end-of-line note, such as "the HPA sets this · live 5". Absent if there are no other managers. */
+  /** The end-of-line note, such as "set by the HPA · live 5". Absent if there are no other managers. */
   readonly note?: string;
   /** Whether another line of the same field has the same note. */
   readonly isRepeated: boolean;
@@ -34,6 +34,4 @@ export interface LiveValue {
   readonly text: string;
   /** Set if the apply succeeds, and overwrites or removes this value. */
   readonly isLost?: true;
-  /** Set while the user has not chosen between the two values. The line is then tinted. */
-  readonly isUndecided?: true;
 }

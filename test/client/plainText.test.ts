@@ -66,7 +66,12 @@ const params = { uri: "file:///web.yaml", position: { line: 0, character: 0 } };
 
 test("names are shown as plain text in the status, prompts, pick lists and notifications", async () => {
   const connection = { context: name, server: name, identity: "i" };
-  const connections = { list: () => [connection], add: async () => undefined, remove: async () => undefined } as never;
+  const connections = {
+    list: () => [connection],
+    add: async () => undefined,
+    remove: async () => undefined,
+    onChange: () => undefined,
+  } as never;
   const answers = [
     { problem: name },
     { ...connection, connected: true },

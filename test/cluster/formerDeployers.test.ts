@@ -88,7 +88,7 @@ test("kubectl rollout undo is an edit by hand under both kinds of kubectl apply"
     // No controller keeps revisions here, so the patch of the undo is sent under its field manager.
     await run(`kubectl set image deployment/${name} ${name}=${name}:1.0 --field-manager=kubectl`);
     expect(await check(`-f ${name}.yaml`)).toMatchObject([
-      { code, message: expect.stringMatching(/undo kubectl: image|kubectl changed image/) },
+      { code, message: expect.stringMatching(/undo a rollback: image|kubectl changed image/) },
     ]);
   }
 });

@@ -46,6 +46,8 @@ function setUp(files: Record<string, string>) {
         accept: () => acceptProposal(edited, name),
         expectLens: (text: string) =>
           expect.poll(async () => (await edited.getLenses(name)).join("\n"), patience).toContain(text),
+        expectStatus: (text: string) =>
+          expect.poll(() => edited.editor.statuses.get(edited.uriOf(name))?.text, patience).toContain(text),
         expectSquiggle: (text: string) =>
           expect.poll(async () => (await edited.getSquiggles(name)).join("\n"), patience).toContain(text),
       };
@@ -93,7 +95,7 @@ describe("a file without a namespace", () => {
     const edited = await open("vote.yaml");
     await edited.expectLens("Makefile applies this in namespace asked-b, server-side as ci");
     await edited.accept();
-    await edited.expectLens("change nothing");
+    await edited.expectStatus("no change");
   });
 
   test("that is new everywhere is not asked about", async () => {
@@ -105,7 +107,7 @@ describe("a file without a namespace", () => {
 test("a command that the live object contradicts is not proposed", async () => {
   const { kubectl, open } = setUp({ "a.yaml": printDeployment("asked-ci"), "up.sh": "kubectl apply -f a.yaml" });
   await kubectl("apply --server-side --field-manager=ci -f a.yaml");
-  await (await open("a.yaml")).expectLens("change nothing");
+  await (await open("a.yaml")).expectStatus("no change");
 });
 
 describe("a chart that a helmfile with templates names", () => {
@@ -127,7 +129,7 @@ describe("a chart that a helmfile with templates names", () => {
     await edited.expectLens(title);
     await edited.expectLens("helmfile is never run");
     await edited.accept();
-    await edited.expectLens("will fail: 1 conflict");
+    await edited.expectStatus("1 apply conflict");
   });
 
   test("is offered the cluster that would show it", async () => {

@@ -125,12 +125,18 @@ function isImmutable({ live, kind }: OwnerDescriptionContext, path: FieldPath): 
  */
 export function formatEntry({ live }: OwnerDescriptionContext, entry: ManagedFieldsEntry, shownName?: string): string {
   const version = entry.apiVersion === stringAt(live.object, "apiVersion") ? "" : `, as ${entry.apiVersion}`;
-  const operation = escapeMarkdown(describeOperation(entry) + version);
   const isSpelled = shownName !== undefined && toWords(shownName).includes(toWords(entry.manager));
-  if (isSpelled) return operation;
+  if (isSpelled) return escapeMarkdown(describeWrite(entry) + version);
+  const operation = escapeMarkdown(describeOperation(entry) + version);
   // At the start of a line, a name such as "- x" or "1. x" would begin a list.
   const name = /^[a-z]/i.test(entry.manager) ? escapeMarkdown(entry.manager) : formatCode(entry.manager);
   return `${name} (${operation})`;
+}
+
+/** An operation needs a preposition if no name precedes it: "by an update of scale". */
+function describeWrite({ operation, subresource }: ManagedFieldsEntry): string {
+  const write = operation === "Apply" ? "by a server-side apply" : "by an update";
+  return subresource === "" ? write : `${write} of ${subresource}`;
 }
 
 function toWords(name: string): string {

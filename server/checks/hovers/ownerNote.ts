@@ -11,7 +11,7 @@ import { findAtomicAncestor, isEntryOfApplier } from "../../../shared/ownership/
 import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import type { FieldOwners } from "../../../shared/protocol/owners.ts";
-import { formatList, pluralize, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
+import { formatList, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { findStoredSecretPath, listFieldOwners } from "../printers/fieldOwners.ts";
 
 const maxNoteLength = 60;
@@ -46,8 +46,8 @@ export function describeLineOwners(
     isRepeated: path.length < manifestPath.length || (isMultilineValue && value === undefined),
   };
   if (others.length === 0) return owners;
-  const fieldPhrase = value === undefined && entries.size > 1 ? "part of this" : `this${isOwn ? " too" : ""}`;
-  const ownerPhrase = `${truncate(formatList(others, 2), 38)} ${pluralize(others.length, "sets", "set")} ${fieldPhrase}`;
+  const verb = value === undefined && entries.size > 1 ? "partly set" : isOwn ? "also set" : "set";
+  const ownerPhrase = `${verb} by ${truncate(formatList(others, 2), 38)}`;
   return { ...owners, note: isOwn || live.stale !== undefined ? ownerPhrase : appendLiveValue(ownerPhrase, value) };
 }
 

@@ -191,14 +191,17 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   async function listShownLenses(uri: string): Promise<readonly LocatedLens[]> {
     const ownLenses = await session.getLenses(uri);
     const followed = filesByUri.get(uri);
-    if (followed === undefined) return ownLenses;
+    if (followed === undefined) return ownLenses.filter(({ isUnchanged }) => !isUnchanged);
     if (holdBack(followed)) return listOutdatedLenses(ownLenses, new Map(), followed.text);
     const shown = await store.readFile(uri, followed.file);
     if (shown.source === "pending") return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
     const obstacle = (await store.findSyntaxObstacle(uri, followed.file)) ?? (await store.findPlanObstacle(uri, shown));
     const isUnsaved = (await store.listUnsavedInputs(uri, followed.file, shown)).length > 0;
     const verdictLenses = listChangeLenses(followed, shown, ownLenses);
-    const lenses = applyObstacleToLenses(isUnsaved ? verdictLenses.map(markLensUnsaved) : verdictLenses, obstacle);
+    const lenses = applyObstacleToLenses(
+      isUnsaved ? verdictLenses.map(markLensUnsaved) : verdictLenses,
+      obstacle,
+    ).filter(({ isUnchanged }) => isUnsaved || !isUnchanged);
     followed.lenses = groupByDocument(lenses, followed.text);
     return lenses;
   }

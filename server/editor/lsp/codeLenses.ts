@@ -16,11 +16,13 @@ import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { exportFixName, removeServerSetFields } from "../../checks/fixes/public.ts";
 import { getViewObjectId } from "../../unit/plan/public.ts";
 import type { FileFinding, LensStep, LocatedLens } from "../../unit/types/public.ts";
-import type { LensRow } from "./lensRows.ts";
+import type { LensCommand, LensRow } from "./lensRows.ts";
 
 /** A lens is plain grey text, so the light bulb icon marks the one that applies a fix. */
-const fixPrefix = "$(lightbulb) Fix: ";
-export const failurePrefix = "$(error) ";
+const labelAsFix = (title: string): Pick<LensCommand, "icon" | "title"> => ({
+  icon: "lightbulb",
+  title: `Fix: ${title}`,
+});
 
 /** `forcedApply` is set if all conflicts are decided. It then replaces the offer to resolve them. */
 export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedApply: Command | undefined): LensRow {
@@ -37,7 +39,7 @@ export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedAp
   };
   const openPreview = { command: previewApplyCommand, tooltip: "Preview the apply", arguments: [target] };
 
-  function toStepCommand(step: LensStep): Command {
+  function toStepCommand(step: LensStep): LensCommand {
     const stepTitle = escapeTitle(step.title);
     switch (step.runs) {
       case "menu":
@@ -46,6 +48,8 @@ export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedAp
         return { title: stepTitle, ...openReleases };
       case "connect":
         return { title: stepTitle, command: connectCommand, arguments: [{ uri, position }] };
+      case "toolSettings":
+        return { title: stepTitle, command: "workbench.action.openSettings", arguments: ["fieldOwnership.tools"] };
       case "useProposal": {
         const params: UseProposalParams = { uri, entry: step.entry };
         const tooltip = "Saves this in .field-ownership.yaml";
@@ -54,17 +58,18 @@ export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedAp
       case "removeUnowned": {
         if (forcedApply !== undefined) return { ...forcedApply, title: "Decided: copy the command with force" };
         const scope: ReviewScope = step.unit === undefined ? { uri } : { uri, unit: step.unit };
-        return { title: fixPrefix + stepTitle, command: reviewCommand, arguments: [scope] };
+        return { ...labelAsFix(stepTitle), command: reviewCommand, arguments: [scope] };
       }
       case "quickFix": {
         const params: ApplyFixParams = { uri, position: document.positionAt(step.offset), title: step.fixTitle };
-        return { title: fixPrefix + stepTitle, command: applyFixCommand, arguments: [params] };
+        return { ...labelAsFix(stepTitle), command: applyFixCommand, arguments: [params] };
       }
     }
   }
 
-  const verdict = {
-    title: (isFailure ? failurePrefix : "") + escapeTitle(title),
+  const verdict: LensCommand = {
+    icon: isFailure && "error",
+    title: escapeTitle(title),
     ...{ preview: openPreview, menu: openMenu, releases: openReleases }[opens],
   };
   return { position, commands: [verdict, ...steps.map(toStepCommand)] };
@@ -84,7 +89,7 @@ export function listExportRows(document: TextDocument, findings: readonly FileFi
   const position = document.positionAt(finding.range.start);
   const scope: ReviewScope = { uri: document.uri };
   const command = {
-    title: `${fixPrefix}${exportFixName}…`,
+    ...labelAsFix(`${exportFixName}…`),
     command: reviewCommand,
     arguments: [scope],
   };

@@ -13,6 +13,7 @@ import {
 } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type StatusBarParams, type StatusBarState, statusNotification } from "../../../shared/messages.ts";
+import { fitStatus } from "../../../shared/protocol/fitText.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { limitInformationFindings } from "../../checks/printers/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
@@ -132,6 +133,7 @@ export function createEditorResultPublisher(
     const claim = statusTurns.take(uri);
     const status = await session
       .getStatus(uri)
+      .then((wholeStatus) => wholeStatus && fitStatus(wholeStatus))
       .catch(
         (error: unknown): StatusBarState => ({ icon: "information", text: "not checked", tooltip: reportCrash(error) }),
       );

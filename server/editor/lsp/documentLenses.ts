@@ -21,10 +21,17 @@ export function toDocumentLenses(
   { lenses, findings, forcedApply }: LensSources,
   fields: ContestedFields,
 ): CodeLens[] {
+  const fieldRows = listFieldRows(document, findings.filter(isContestedFinding), fields, forcedApply);
+  const fieldLines = new Set(fieldRows.map(({ position }) => position.line));
+  const errorLines = findings.flatMap(({ severity, range }) =>
+    severity === "error" ? document.positionAt(range.start).line : [],
+  );
+  const haveAllErrorsRows = errorLines.length > 0 && errorLines.every((line) => fieldLines.has(line));
+  const verdicts = lenses.filter(({ isOnlyConflicts }) => !(isOnlyConflicts && haveAllErrorsRows));
   return placeRows(
     document,
-    [...lenses.map((lens) => toVerdictRow(document, lens, forcedApply)), ...listExportRows(document, findings)],
-    listFieldRows(document, findings.filter(isContestedFinding), fields, forcedApply),
+    [...verdicts.map((lens) => toVerdictRow(document, lens, forcedApply)), ...listExportRows(document, findings)],
+    fieldRows,
   );
 }
 

@@ -16,16 +16,15 @@ import { copyApplyCommand, type ReviewScope, reviewCommand } from "../../../shar
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList, lowerFirst, toSanitizedLine } from "../../../shared/util/text.ts";
 import { needsDecision } from "../../unit/queries/public.ts";
-import { escapeTitle, failurePrefix } from "./codeLenses.ts";
+import { escapeTitle } from "./codeLenses.ts";
 import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
-import { type LensRow, measureRow } from "./lensRows.ts";
+import { type LensCommand, type LensRow, measureRow } from "./lensRows.ts";
 import { listChoices, toChoiceCommand, toCompareCommand, toSharedCommand } from "./offers.ts";
 
 /** The lenses are limited, because each takes a line of the editor. The review lists all fields. */
 const maxRows = 50;
 /** A longer row runs off an editor that has half of a laptop's screen. */
-const maxRowLength = 76;
-const warningPrefix = "$(warning) ";
+const maxRowLength = 78;
 
 /**
  * Builds one row for each line that has contested fields. A finding gets none if it is only informational and the apply
@@ -67,7 +66,7 @@ function listDecisionCommands(
   uri: string,
   finding: ContestedFinding,
   forcedApply: Command | undefined,
-): readonly Command[] {
+): readonly LensCommand[] {
   const { id, others, isMerged } = finding.contested;
   const scope: ReviewScope = { uri, focus: toFocus(finding), ...(!isMerged && { choices: { [id]: "keep-mine" } }) };
   const review = { tooltip: "Review the choices", command: reviewCommand, arguments: [scope] };
@@ -79,28 +78,38 @@ function listDecisionCommands(
       { title: decision, ...review },
       { title: "Resolve the other conflicts…", ...review },
     ];
-  const title = `${failurePrefix}${finding.operation ?? "Apply"} fails until forced · ${decision}`;
-  return [{ title, ...review }, isMerged ? { ...forcedApply, title: `★ ${forcedApply.title}` } : forcedApply];
+  const title = `Fails until forced · ${decision}`;
+  return [
+    { icon: "error", title, ...review },
+    isMerged ? { ...forcedApply, title: `★ ${forcedApply.title}` } : forcedApply,
+  ];
 }
 
 function listOpenCommands(
   uri: string,
   findings: readonly [ContestedFinding, ...ContestedFinding[]],
   fields: ContestedFields,
-): readonly Command[] {
+): readonly LensCommand[] {
   const finding = findings.find(({ severity }) => severity === "error") ?? findings[0];
   const scope: ReviewScope = { uri, focus: toFocus(finding) };
   const others = formatList([...new Set(findings.map(({ contested }) => contested.others))], 2);
-  const icon = isSilentLoss(finding) ? warningPrefix : "";
-  const heading: Command = {
-    title: icon + escapeTitle(describeOutcome(finding, others) + nameFieldsWithoutLine(findings)),
+  const icon = finding.severity === "error" ? "error" : isSilentLoss(finding) ? "warning" : undefined;
+  const heading: LensCommand = {
+    icon,
+    title: escapeTitle(describeOutcome(finding, others) + nameFieldsWithoutLine(findings)),
     tooltip: toSanitizedLine(composeFindingHeadline(finding)),
     command: reviewCommand,
     arguments: [scope],
   };
   const { adopterName } = finding.contested;
   if (findings.every(({ contested }) => contested.adopterName !== undefined))
-    return [{ ...heading, title: escapeTitle(`${adopterName} deploys this now: commit, and do not upgrade`) }];
+    return [
+      {
+        ...heading,
+        icon: undefined,
+        title: escapeTitle(`${adopterName} deploys this now: commit, and do not upgrade`),
+      },
+    ];
   if (findings.length > 1) return [heading, toSharedCommand(uri, findings)];
   const choices = listChoices(finding, fields).map((offer) => ({
     command: toChoiceCommand(uri, finding, offer),
@@ -108,11 +117,10 @@ function listOpenCommands(
   }));
   const compare = toCompareCommand(uri, finding);
   const optional = choices.filter(({ isOptional }) => isOptional).map(({ command }) => command);
-  return fitRow(
-    [heading, ...choices.map(({ command }) => command), compare],
-    [...optional, compare],
-    maxRowLength + icon.length,
-  );
+  const row = fitRow([heading, ...choices.map(({ command }) => command), compare], [...optional, compare]);
+  // Only the heading names a field that has no line, so the choices give way to it.
+  const crowdsHeading = finding.hasNoOwnLine && measureRow(row) > maxRowLength;
+  return crowdsHeading ? [heading, { title: "Choose…", command: reviewCommand, arguments: [scope] }] : row;
 }
 
 /** Returns a title's suffix for the fields that the line below does not show, such as those of a packed chart. */
@@ -134,9 +142,9 @@ export function isSilentLoss({ severity, contested }: ContestedFinding): boolean
 }
 
 /** Leaves out those of the `optional` commands that the row has no room for. The most important comes first. */
-function fitRow(commands: readonly Command[], optional: readonly Command[], maxLength: number): readonly Command[] {
+function fitRow(commands: readonly LensCommand[], optional: readonly LensCommand[]): readonly LensCommand[] {
   const shown = new Set(commands.filter((command) => !optional.includes(command)));
-  for (const command of optional) if (measureRow([...shown, command]) <= maxLength) shown.add(command);
+  for (const command of optional) if (measureRow([...shown, command]) <= maxRowLength) shown.add(command);
   return commands.filter((command) => shown.has(command));
 }
 
@@ -147,7 +155,7 @@ export function describeOutcomeInFull(finding: ContestedFinding): string {
   return escapeTitle(isFailure ? `${finding.operation ?? "Apply"} will fail: ${lowerFirst(outcome)}` : outcome);
 }
 
-/** Says what an apply would do now, since the object's own lens is often scrolled out of view. */
+/** Says what an apply would do now, since a conflict has no other lens. */
 function describeOutcome(
   { verdict, severity, isDeferred, operation, contested: { applyEffect, reversion } }: ContestedFinding,
   others: string,

@@ -2,26 +2,60 @@
  * Places the rows of lenses in a document. VS Code joins all lenses of a line, so a verdict above a contested line would
  * push that field's choices out of the window, as would a long verdict the next one.
  *
- * Invariant: no line has both a verdict and a field's choices.
+ * Invariants: no line has both a verdict and a field's choices, and a row fits an editor of 80 columns.
  */
 
 import type { CodeLens, Command, Position } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
+import { fitWords, maxLineLength, wrapWords } from "../../../shared/protocol/fitText.ts";
+
+export interface LensCommand extends Command {
+  readonly icon?: "error" | "warning" | "lightbulb" | undefined;
+}
 
 export interface LensRow {
   readonly position: Position;
-  readonly commands: readonly Command[];
+  readonly commands: readonly LensCommand[];
 }
 
 /** A verdict that moves further is no longer seen together with its field. */
 const maxMovedLines = 20;
 
-/** A longer row runs off an editor that stands beside the side bar on a laptop's screen. */
-const maxSharedRowLength = 110;
 const separatorLength = " | ".length;
+/** A row's first title says what the others are about, so it is never cut to less than this. */
+const minHeadingLength = 24;
 
-export function measureRow(commands: readonly Command[]): number {
-  return commands.reduce((length, { title }) => length + title.length + separatorLength, -separatorLength);
+const iconLength = 2;
+
+export function measureRow(commands: readonly LensCommand[]): number {
+  const measure = ({ title, icon }: LensCommand): number => title.length + (icon === undefined ? 0 : iconLength);
+  return commands.reduce((length, command) => length + measure(command) + separatorLength, -separatorLength);
+}
+
+/** Continues a long verdict in a second row, which `placeRows` moves to a free line. That row has the steps. */
+function splitLongRow(row: LensRow): readonly LensRow[] {
+  const { position, commands } = row;
+  const [heading, ...steps] = commands;
+  if (heading === undefined || measureRow(commands) <= maxLineLength) return [row];
+  const [title, rest] = wrapWords(heading.title, maxLineLength - (heading.icon === undefined ? 0 : iconLength));
+  const continuation = rest === undefined ? [] : [{ ...heading, icon: undefined, title: `…${rest}` }];
+  return [
+    { position, commands: [{ ...heading, title }] },
+    { position, commands: [...continuation, ...steps] },
+  ];
+}
+
+/** Cuts the first title of a row that is still too long. Its tooltip then has the whole text. */
+function cutHeading(commands: readonly LensCommand[]): readonly LensCommand[] {
+  const [heading, ...others] = commands;
+  const excess = measureRow(commands) - maxLineLength;
+  if (heading === undefined || excess <= 0) return commands;
+  const title = fitWords(heading.title, Math.max(minHeadingLength, heading.title.length - excess));
+  return [{ ...heading, title, tooltip: heading.title }, ...others];
+}
+
+function toCommand({ icon, ...command }: LensCommand): Command {
+  return icon === undefined ? command : { ...command, title: `$(${icon}) ${command.title}` };
 }
 
 /**
@@ -35,11 +69,11 @@ export function placeRows(
 ): CodeLens[] {
   const fieldLines = new Set(fieldRows.map(({ position }) => position.line));
   const takenLines = new Set([...fieldLines, ...verdictRows.map(({ position }) => position.line)]);
-  const commandsByLine = new Map<number, readonly Command[]>();
-  const placedVerdicts = verdictRows.map((row) => {
+  const commandsByLine = new Map<number, readonly LensCommand[]>();
+  const placedVerdicts = verdictRows.flatMap(splitLongRow).map((row) => {
     const ownLine = row.position.line;
     const joined = [...(commandsByLine.get(ownLine) ?? []), ...row.commands];
-    const isCrowded = commandsByLine.has(ownLine) && measureRow(joined) > maxSharedRowLength;
+    const isCrowded = commandsByLine.has(ownLine) && measureRow(joined) > maxLineLength;
     const line = fieldLines.has(ownLine) || isCrowded ? findFreeLine(document, ownLine, takenLines) : undefined;
     if (line === undefined) commandsByLine.set(ownLine, joined);
     else takenLines.add(line);
@@ -47,7 +81,11 @@ export function placeRows(
   });
   const verdictLines = new Set(placedVerdicts.map(({ position }) => position.line));
   return [...placedVerdicts, ...fieldRows.filter(({ position }) => !verdictLines.has(position.line))].flatMap(
-    ({ position, commands }) => commands.map((command) => ({ range: { start: position, end: position }, command })),
+    ({ position, commands }) =>
+      cutHeading(commands).map((command) => ({
+        range: { start: position, end: position },
+        command: toCommand(command),
+      })),
   );
 }
 

@@ -13,12 +13,11 @@ import {
   liveValuesRequest,
 } from "../../../shared/protocol/owners.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { needsDecision } from "../../unit/queries/public.ts";
 import type { Session } from "../session/model.ts";
 import { type ContestedFinding, isContestedFinding } from "./contestedFields.ts";
 import { findForcedApply } from "./documentLenses.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
-import { isDecided, isSilentLoss } from "./fieldLenses.ts";
+import { isSilentLoss } from "./fieldLenses.ts";
 
 /** Limits the lines per request, because some editors request the hints of a whole file after each keystroke. */
 const maxLinesPerRequest = 2_000;
@@ -63,17 +62,12 @@ export function registerFieldOwnerHandlers(context: LspHandlerContext): void {
       line: document.positionAt(offset).line,
       text,
       ...(causes.filter(isContestedFinding).some(isSilentLoss) && { isLost: true as const }),
-      ...(causes.filter(isContestedFinding).some(isUndecided) && { isUndecided: true as const }),
     }));
     const notes = (await listMergedNotes(session, document, nearest)).filter((note) =>
       values.every(({ line }) => line !== note.line),
     );
     return [...values, ...notes].filter(({ line }) => line >= firstLine && line <= lastLine);
   });
-
-  function isUndecided(finding: ContestedFinding): boolean {
-    return needsDecision(finding) && !isDecided(finding, context.contestedFields);
-  }
 
   /** A merged field has no live value that the file lacks. Its note says so, since that makes force harmless. */
   async function listMergedNotes(

@@ -4,6 +4,7 @@
  */
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
+import { fitStatus, fitWords, maxLineLength } from "../../../shared/protocol/fitText.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { getUnitName, getVerdict, listFindings, prefixUnitName } from "../../unit/plan/public.ts";
 import type { LocatedLens, Plan } from "../../unit/types/public.ts";
@@ -57,8 +58,10 @@ export function describeHarmfulChanges(changes: Changes, unsavedFiles: readonly 
   const status = describeChangeStatus(plans, changes);
   if (status === undefined) return undefined;
   const unsavedInputs = unsavedFiles.filter((file) => listPlansOfFile(plans, file).length > 0);
-  return markUnsaved({ ...status, text: shortenPaths(status.text) }, unsavedInputs);
+  return fitStatus(markUnsaved({ ...status, text: shortenPaths(status.text) }, unsavedInputs));
 }
+
+const maxUnsavedNameLength = 30;
 
 /** Marks a status that depends on unsaved text, and removes its tick, since an apply reads the files on disk. */
 export function markUnsaved(
@@ -67,15 +70,17 @@ export function markUnsaved(
   activeFile?: string,
 ): StatusBarState {
   if (unsavedFiles.length === 0) return status;
-  const { icon, text, tooltip } = status;
+  const { icon } = status;
   const names = formatList(unsavedFiles.map((file) => path.basename(file)));
   const isOnlyActiveFile = unsavedFiles.every((file) => file === activeFile);
   const subject = unsavedFiles.length === 1 ? names : `${unsavedFiles.length} files`;
+  const mark = ` · ${isOnlyActiveFile ? "" : `${fitWords(toSanitizedLine(subject), maxUnsavedNameLength)} `}not saved`;
+  const fitted = fitStatus(status, maxLineLength - mark.length);
   return {
     ...status,
     icon: icon === "unchanged" ? "information" : icon,
-    text: `${text} · ${isOnlyActiveFile ? "not saved" : toSanitizedLine(`${subject} not saved`)}`,
-    tooltip: `${tooltip}\n${toSanitizedLine(`This holds only once you save ${names}: an apply reads what is on disk`)}`,
+    text: fitted.text + mark,
+    tooltip: `${fitted.tooltip}\n${toSanitizedLine(`This holds only once you save ${names}: an apply reads what is on disk`)}`,
   };
 }
 

@@ -34,10 +34,12 @@ export function listConflictSteps(
   const fix = { runs: "removeUnowned", title } as const;
   if (build === undefined) return [fix];
   const unitFix = { ...fix, unit: build.unit.id };
-  if (conflicts.length > maxLocatedConflicts) return [unitFix, { runs: "menu", title: "Show the conflicts" }];
+  // Beside a second step, the whole title would not fit the line.
+  const shortFix = { ...unitFix, title: "Resolve…" };
+  if (conflicts.length > maxLocatedConflicts) return [shortFix, { runs: "menu", title: "Show the conflicts" }];
   const elsewhereCount = conflicts.filter(
     (finding) => locateFindingInFile(analysis, build, file, finding) === undefined,
   ).length;
   const place = elsewhereCount === 1 ? "1 is in another file" : `${elsewhereCount} are in other files`;
-  return elsewhereCount === 0 ? [unitFix] : [unitFix, { runs: "menu", title: place }];
+  return elsewhereCount === 0 ? [unitFix] : [shortFix, { runs: "menu", title: place }];
 }

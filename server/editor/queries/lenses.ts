@@ -1,6 +1,6 @@
 /**
- * The code lenses of an open file: one above each object that the apply affects or that declares a unit, one for all
- * unchanged objects, and one for each release of a chart or values file.
+ * The code lenses of an open file: one above each object that the apply affects or that declares a unit, and one for
+ * each release of a chart or values file. If all objects are unchanged, the first gets a lens that is marked so.
  */
 
 import { shiftRange } from "../../../shared/manifest/model.ts";
@@ -23,6 +23,7 @@ import {
 import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../unit/queries/public.ts";
 import type { LocatedLens, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 import { listConflictSteps } from "./conflictSteps.ts";
+import { listGapSteps, markObjectLens, markUnitLens } from "./lensMarks.ts";
 import { needsHelmReleaseChoice } from "./unitStatus.ts";
 
 /** What one unit says about an object. `outcome` decides which verdict leads the object's lens. */
@@ -69,9 +70,12 @@ function addUnitSteps<Lens extends LocatedLens>(
 ): readonly Lens[] {
   if (lens === undefined) return [];
   const failingKeys = new Set(plan.objects.filter(({ action }) => action === "fail").map(({ object }) => object));
-  if (build === undefined || failingKeys.size === 0) return [lens];
-  const failingObjects = listObjectsOfFile(analysis, build.file).filter(({ summary }) => failingKeys.has(summary.key));
-  return [{ ...lens, steps: listConflictSteps(analysis, file, build, failingObjects) }];
+  const failingObjects =
+    build && failingKeys.size > 0
+      ? listObjectsOfFile(analysis, build.file).filter(({ summary }) => failingKeys.has(summary.key))
+      : [];
+  const steps = listConflictSteps(analysis, file, build, failingObjects);
+  return [{ ...lens, ...(steps.length > 0 && { steps }), ...markUnitLens(plan, steps) }];
 }
 
 /**
@@ -99,15 +103,23 @@ function joinVerdicts(
       ? verdict
       : findLineStart(file.text, getStart(verdict));
   return [...groupBy([...objectVerdicts, ...movedVerdicts], getPlace).values()].flatMap((verdicts) => {
-    const sorted = [...verdicts].sort((a, b) => rankByUrgency(a.outcome) - rankByUrgency(b.outcome));
-    const titles = [...new Set(sorted.map(({ title }) => title))];
-    const shownTitles = titles.slice(0, maxVerdictsPerLens);
-    if (titles.length > maxVerdictsPerLens) shownTitles.push(`${titles.length - maxVerdictsPerLens} more`);
-    const title = shownTitles.join(" · ");
-    return sorted
-      .slice(0, 1)
-      .map(({ outcome, ...lens }) => ({ ...lens, title, ...(outcome === "fail" && { isFailure: true as const }) }));
+    const changing = verdicts.filter(({ isUnchanged }) => !isUnchanged);
+    const sorted = (changing.length > 0 ? changing : verdicts).toSorted(
+      (a, b) => rankByUrgency(a.outcome) - rankByUrgency(b.outcome),
+    );
+    const title = joinTitles([...new Set(sorted.map((verdict) => verdict.title))]);
+    const isOnlyConflicts = sorted.every((verdict) => verdict.isOnlyConflicts);
+    return sorted.slice(0, 1).map(({ outcome: _, isOnlyConflicts: __, ...lens }) => ({
+      ...lens,
+      title,
+      ...(isOnlyConflicts && { isOnlyConflicts }),
+    }));
   });
+}
+
+function joinTitles(titles: readonly string[]): string {
+  const omittedCount = titles.length - maxVerdictsPerLens;
+  return [...titles.slice(0, maxVerdictsPerLens), ...(omittedCount > 0 ? [`${omittedCount} more`] : [])].join(" · ");
 }
 
 function findLineStart(text: string, offset: number): number {
@@ -143,7 +155,8 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
   if (reason?.cause === "other-files")
     return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace` };
   const remark = reason ? ` (${reason.shortReason ?? reason.reason})` : "";
-  return { ...lens, title: `${name}: ${appendVerdict(describeSummary(summary), [plan])}${remark}` };
+  const title = `${name}: ${appendVerdict(describeSummary(summary), [plan])}${remark}`;
+  return { ...lens, title, steps: listGapSteps(reason) };
 }
 
 function createPreviewLens(plan: Plan): LocatedLens | undefined {
@@ -155,7 +168,6 @@ function createPreviewLens(plan: Plan): LocatedLens | undefined {
     title,
     opens: "preview",
     unit: plan.unit.id,
-    ...(summary.outcome === "fail" && { isFailure: true }),
   };
 }
 
@@ -218,6 +230,7 @@ function listObjectLenses(
   function createVerdict({ object, planned }: (typeof entries)[number]): Verdict {
     const verdict = describeObjectVerdict(planned, plans, getUnitName(plan));
     const dryRunResult = verifications.describeResult(object);
+    const steps = planned.action === "fail" ? listConflictSteps(analysis, file, build, [object]) : [];
     return {
       outcome: planned.action,
       range: object.range,
@@ -225,7 +238,8 @@ function listObjectLenses(
       title: dryRunResult === undefined ? verdict : `${verdict} · ${dryRunResult}`,
       opens: planned.notChecked === undefined ? "preview" : "menu",
       ...(build && { unit: build.unit.id }),
-      ...(planned.action === "fail" && { steps: listConflictSteps(analysis, file, build, [object]) }),
+      ...(steps.length > 0 && { steps }),
+      ...markObjectLens(planned, plan, steps),
     };
   }
 

@@ -1,6 +1,6 @@
 /** The types of the store from which every surface of the editor reads its plans. */
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Plan, UnitFinding } from "../../unit/types/public.ts";
+import type { Gap, Plan, UnitFinding } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 
 /**
@@ -51,7 +51,7 @@ export type Obstacle =
   | { readonly kind: "halfTyped"; readonly line: number }
   | { readonly kind: "notConnected"; readonly context: string }
   | { readonly kind: "unreachable"; readonly reason: string }
-  | { readonly kind: "build"; readonly reason: string };
+  | { readonly kind: "build"; readonly reason: string; readonly cause: Gap["cause"] };
 
 export interface FileSyntaxError {
   readonly finding: UnitFinding;

@@ -64,7 +64,7 @@ function findBuildObstacle(plans: readonly Plan[]): Obstacle | undefined {
   if (plans.some(({ objects }) => objects.length > 0) || getVerdict(plans).outcome !== "notChecked") return undefined;
   const gaps = plans.flatMap((plan) => (plan.unit.source.kind === "files" ? [] : plan.gaps));
   const gap = gaps.find(({ cause }) => buildCauses.includes(cause));
-  return gap && { kind: "build", reason: shortenReason(gap) };
+  return gap && { kind: "build", reason: shortenReason(gap), cause: gap.cause };
 }
 
 const maxReasonLength = 60;

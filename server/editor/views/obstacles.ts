@@ -5,6 +5,7 @@ import type { StatusBarState } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { formatNotChecked } from "../../unit/plan/public.ts";
 import type { LocatedLens } from "../../unit/types/public.ts";
+import { listGapSteps } from "../queries/lensMarks.ts";
 import type { Obstacle } from "../store/model.ts";
 
 function describeObstacle(obstacle: Obstacle): string {
@@ -33,6 +34,7 @@ export function applyObstacleToLenses(
     title: formatNotChecked(reason),
     opens: "menu",
     ...(obstacle.kind === "notConnected" && { steps: [{ runs: "connect", title: "Connect" }] }),
+    ...(obstacle.kind === "build" && { steps: listGapSteps(obstacle) }),
   });
   if (obstacle.kind === "syntax") {
     const { start, end } = obstacle.documentRange;

@@ -322,6 +322,10 @@ export interface LocatedLens {
   readonly isFailure?: true;
   /** Set if the lens says that the user's changes delete or replace an object, or lose data. */
   readonly isDestructive?: true;
+  /** Set if the lens only says that its object is unchanged. It is then shown only while that rests on unsaved text. */
+  readonly isUnchanged?: true;
+  /** Set if the lens only sums up conflicts that are all in this file. It gives way to the lenses of their fields. */
+  readonly isOnlyConflicts?: true;
   /** What a click on the lens opens. */
   readonly opens: "preview" | "menu" | "releases";
   /** What the user can do about the verdict. Each is a lens of its own beside it. */
@@ -329,7 +333,7 @@ export interface LocatedLens {
 }
 
 export type LensStep = { readonly title: string } & (
-  | { readonly runs: "menu" | "releases" | "connect" }
+  | { readonly runs: "menu" | "releases" | "connect" | "toolSettings" }
   | ({ readonly runs: "useProposal" } & ProposalLink)
   /** Runs "Remove Fields I Don't Own" on the unit with this ID or, without `unit`, on the file that shows the lens. */
   | { readonly runs: "removeUnowned"; readonly unit?: string }

@@ -119,7 +119,7 @@ export const run: () => Promise<void> = suite({
     );
     await closeReview();
     await vscode.env.clipboard.writeText("");
-    await shows(lens, "Apply fails until forced · Keeping mine over kubectl scale");
+    await shows(lens, "Fails until forced · Keeping mine over kubectl scale");
     await clickLens("Copy the forced apply");
     await eventually("the same command", async () => assert.equal(await vscode.env.clipboard.readText(), copied));
     await vscode.commands.executeCommand("notifications.clearAll");

@@ -110,7 +110,7 @@ export const contestedFieldSteps: Tests = {
     await open("hotfixed/web.yaml");
     await showsDecoration(/live: 4/);
     await shows(lens, keepMine);
-    await pictureInBothThemes("tinted-lines");
+    await pictureInBothThemes("live-values");
     await clickLens(keepMine);
     await showsChosen("replicas", keepMine);
     await chooseInReview("image", keepMine);
@@ -210,7 +210,7 @@ export const contestedFieldSteps: Tests = {
     await vscode.workspace.fs.delete(workspaceFile("packed"), { recursive: true });
   },
 
-  "a template has one verdict, and the choice in its lens is saved to the closed values file": async () => {
+  "a template has one lens, and the choice in it is saved to the closed values file": async () => {
     await writeChart("levels", {
       ".field-ownership.yaml": "paths:\n- {path: '**', release: levels, namespace: default}\n",
       "values.yaml": "level: info\n",
@@ -222,7 +222,7 @@ export const contestedFieldSteps: Tests = {
     await shows(lens, takeTheirs);
     await settle(template);
     await picture("template-lens");
-    assert.equal((await textsOf(lens)).filter((text) => text.includes("will fail")).length, 1);
+    assert.equal((await textsOf(".codelens-decoration:visible")).length, 1);
     await clickLens(takeTheirs);
     await eventually("the saved value", () => assert.equal(readFromDisk("levels/values.yaml"), "level: debug\n"));
     await eventually("no finding", () => assert.deepEqual(findings(template), []));
@@ -293,7 +293,7 @@ export const contestedFieldSteps: Tests = {
     await writeFile("pasted/settings.yaml", `${configMap("pasted", "info")}  mode: fast\n`);
     await runInShell("kubectl apply --server-side -f pasted");
     const document = await open("pasted/settings.yaml");
-    await shows(lens, "Apply would change nothing");
+    await shows(statusItem, "no change");
     await replace(document, "  mode: fast", " mode: slow");
     await document.save();
     await shows(statusItem, "does not parse");

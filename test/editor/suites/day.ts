@@ -77,7 +77,7 @@ async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, dep
   await press("Escape");
   await assert.rejects(runInShell(deployCommand), /3 conflicts/);
 
-  await clickLens("Fix: Resolve the conflicts");
+  await clickLens("Conflict with");
   await showsAllConflicts();
   if (fixedFrom !== file) {
     await closeReview();
@@ -180,7 +180,7 @@ export const run: () => Promise<void> = suite({
   "merged items follow the style of their neighbours": async () => {
     const policy = await open("plain/policy.yaml");
     await replace(policy, "ledger", "refunds");
-    await shows(lens, "Fix: Resolve the conflict");
+    await shows(lens, "Conflict with");
     await chooseQuickFix(policy, "ingress", mergeBoth, "day-merge");
     await showsChosen("ingress", mergeBoth);
     await clickReviewLink("Show the edits");
@@ -220,7 +220,7 @@ export const run: () => Promise<void> = suite({
       listener.dispose();
       for (const messages of whileOpen) assert.deepEqual(messages, whileClosed);
     }
-    await shows(lens, "Fix: Resolve the conflicts");
+    await shows(lens, "Conflict with");
     await picture("day-blocked");
     await writeFile(file, original);
     await shows(treeRow, "No changes");

@@ -45,7 +45,7 @@ const tests = suite({
           "vscode.executeCodeLensProvider",
           document.uri,
         );
-        return found.some(({ command }) => /Apply w/.test(command?.title ?? "")) && found;
+        return found.some(({ command }) => /Apply w|Conflict with/.test(command?.title ?? "")) && found;
       });
       for (const [line, { command }] of new Map(lenses.map((each) => [each.range.start.line, each]))) {
         await vscode.commands.executeCommand("revealLine", { lineNumber: line, at: "center" });
@@ -68,7 +68,7 @@ const tests = suite({
 
   "Open Sample is in the Command Palette while a manifest is open": async () => {
     await open("shop/storefront.yaml");
-    await shows(lens, "Apply will fail");
+    await shows(lens, "Conflict with");
     await vscode.commands.executeCommand("workbench.action.quickOpen", ">Field Ownership: Open");
     await shows(row, "Open Sample");
   },

@@ -1,5 +1,6 @@
 /** Helpers for tests of Preview Apply and the owner decorations. */
 import assert from "node:assert/strict";
+import * as vscode from "vscode";
 import { click, decorationTexts, shows, standsStill } from "./page.ts";
 import { eventually } from "./suite.ts";
 
@@ -18,6 +19,13 @@ export async function clickLens(text: string, selector: string = lens): Promise<
 /** Clicks on a verdict lens, which the preview repeats in its first line. */
 export async function openPreview(verdict: string, expected: string = verdict): Promise<void> {
   await clickLens(verdict);
+  await showsInPreview(expected);
+}
+
+/** For a file with a conflict, whose only lens has the choices. */
+export async function previewActiveFile(expected: string): Promise<void> {
+  await shows(lens, "Conflict with");
+  await vscode.commands.executeCommand("fieldOwnership.previewApply");
   await showsInPreview(expected);
 }
 

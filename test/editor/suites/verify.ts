@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
-import { keepMine, takeTheirs } from "../../support/intentLabels.ts";
+import { takeTheirs } from "../../support/intentLabels.ts";
 import {
   agreeToConnect,
   hover,
@@ -37,12 +37,10 @@ import { eventually, suite } from "./suite.ts";
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
 const dialog = ".monaco-dialog-box";
 
-/** The verdicts above the objects of the open file, from top to bottom. */
+/** The first lens of each row in the open file, sorted, since the editor draws them in any order. */
 async function lenses(): Promise<string[]> {
-  const texts = await textsOf(
-    `.codelens-decoration:not(:has(a:has-text("${keepMine}"), a:has-text("${takeTheirs}"))) a:visible:first-child`,
-  );
-  return texts.map((text) => text.trim());
+  const texts = await textsOf(".codelens-decoration a:visible:first-child");
+  return texts.map((text) => text.trim()).sort();
 }
 
 /** The server's own count of dry runs. */
@@ -70,8 +68,8 @@ const useContext = (context: string): Thenable<void> =>
     .getConfiguration("fieldOwnership")
     .update("cluster.context", context || undefined, vscode.ConfigurationTarget.Workspace);
 
-const conflict = "Apply will fail (1 apply conflict)";
-const confirmed = `${conflict} · confirmed by the cluster`;
+const conflict = "Conflict with kubectl scale";
+const confirmed = "Apply will fail (1 apply conflict) · confirmed by the cluster";
 
 /** Asks for a dry run in the status menu. */
 async function startDryRun(): Promise<void> {
@@ -88,7 +86,7 @@ async function agreeToCheck(): Promise<void> {
 }
 
 export const run: () => Promise<void> = suite({
-  "once connected, each object has a verdict lens, in multi-document files and Lists": async () => {
+  "once connected, each object that changes has one lens, in multi-document files and Lists": async () => {
     await writeFile("stack.yaml", `${settings("data:\n  currency: EUR\n")}---\n${await textOfFile("web.yaml")}`);
     await open("stack.yaml");
     await eventually("the offer", async () => assert.equal(await statusBar(), "not connected · admin"));
@@ -100,7 +98,7 @@ export const run: () => Promise<void> = suite({
     await shows(dialog, "Connect to admin?");
     await agreeToConnect("admin");
     await eventually("lenses", async () => assert.deepEqual(await lenses(), ["Apply would create it", conflict]));
-    await shows(lens, "Fix: ");
+    await shows(lens, takeTheirs);
     await pictures("lenses");
     const item = (name: string): string =>
       `- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: ${name}}\n  data: {a: b}\n`;
@@ -224,7 +222,9 @@ export const run: () => Promise<void> = suite({
       await agreeToCheck();
       await showsInPreview("As expected, the cluster would refuse");
       await open("web.yaml");
-      await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [confirmed]));
+      await eventually("the lens tells it", async () =>
+        assert.deepEqual(await lenses(), [confirmed, conflict, "Fix: Resolve the conflict…"]),
+      );
       await openPreview(confirmed, "As expected, the cluster would refuse");
       await pictures("checked");
       assert.equal(await dryRuns(), 1);
@@ -234,16 +234,18 @@ export const run: () => Promise<void> = suite({
       await startDryRun();
       await showsInPreview("As expected");
       await open("web.yaml");
-      await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [confirmed]));
+      await eventually("the lens tells it", async () =>
+        assert.deepEqual(await lenses(), [confirmed, conflict, "Fix: Resolve the conflict…"]),
+      );
       assert.equal(await dryRuns(), 2);
     },
 
   "lens and status stay while the text is broken": async () => {
     const document = await open("web.yaml");
-    await eventually("a lens", async () => assert.ok((await lenses())[0]?.startsWith(conflict)));
+    await eventually("a lens", async () => assert.ok((await lenses()).includes(conflict)));
     await edit(document, "replicas: 3", "replicas: [3");
     const titles = await titlesOf(document);
-    assert.ok(titles[0]?.startsWith(`$(error) ${conflict}`), titles.join(" | "));
+    assert.ok(titles.includes(`$(error) ${conflict}`), titles.join(" | "));
     await eventually("the status", async () => assert.equal(await statusBar(), "1 apply conflict · admin · not saved"));
   },
 

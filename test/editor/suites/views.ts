@@ -21,7 +21,7 @@ import {
   writeFile,
 } from "./editor.ts";
 import { click, hides, picture, press, shows, standsStill, statusBar, textsOf, type } from "./page.ts";
-import { clickLens, lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
+import { clickLens, lens, openPreview, previewActiveFile, showsDecoration, showsInPreview } from "./preview.ts";
 import { acceptReview, acceptReviewAndCopy, chooseInReview, closeReview, showsChosen, showsVerdict } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -56,7 +56,7 @@ export const run: () => Promise<void> = suite({
   "the sample's conflicts are resolved from the preview in one review, as one undo step": async () => {
     const document = await open("shop/storefront.yaml");
     const original = document.getText();
-    await openPreview("Apply will fail (4 apply conflicts)");
+    await previewActiveFile("Apply will fail (4 apply conflicts)");
     await shows(lens, remove);
     await pictures("preview");
     await clickLens(remove);
@@ -76,7 +76,7 @@ export const run: () => Promise<void> = suite({
 
   "force copies what the apply needs, and changes no file": async () => {
     const document = await open("shop/network-policy.yaml");
-    await openPreview("Apply will fail");
+    await previewActiveFile("Apply will fail");
     const { version } = document;
     await clickLens(keepMine);
     assert.match(await acceptReviewAndCopy("Copy the"), /--force-conflicts/);
@@ -113,7 +113,7 @@ export const run: () => Promise<void> = suite({
     await showsDecoration(/"live also has /);
     const settings = vscode.workspace.getConfiguration("fieldOwnership");
     await settings.update("owners.liveValues", false, vscode.ConfigurationTarget.Global);
-    await showsDecoration(/^(?![\s\S]*live also has)[\s\S]*the HPA sets this · live 5/);
+    await showsDecoration(/^(?![\s\S]*live also has)[\s\S]*set by the HPA · live 5/);
     await settings.update("owners.liveValues", undefined, vscode.ConfigurationTarget.Global);
     await click(titleButton("Toggle Field Owners"), "");
     await showsDecoration(/this file[\s\S]*▎the HPA/);
@@ -190,13 +190,13 @@ export const run: () => Promise<void> = suite({
     await eventually("both verdicts", async () =>
       assert.equal(await statusBar(), "prod: 1 apply conflict · dev: no change"),
     );
-    await shows(lens, "Apply of dev would change nothing");
+    await shows(lens, "Conflict with");
     await click(node, "will fail (1 error)");
     await showsLine(/replicas: 3/);
     putCaret(document, "replicas:");
     await showsDecoration(/"live: 5"/);
     await pictures("overlay-verdicts");
-    await openPreview("Apply of prod will fail");
+    await previewActiveFile("Apply of prod will fail");
     await cluster.kubectl(["scale", "deployment/api", "-n", "prod", "--replicas=6"]);
     await shows(".editor.original .view-line", "replicas: 6");
     await press("F8");
@@ -208,7 +208,7 @@ export const run: () => Promise<void> = suite({
 
   "a conflict in one overlay is resolved in that overlay, from the preview": async () => {
     const base = await open("base/api.yaml");
-    await openPreview("Apply of prod will fail");
+    await previewActiveFile("Apply of prod will fail");
     const { version } = base;
     const overlay = readFromDisk("prod/kustomization.yaml");
     await clickLens(remove);
@@ -268,7 +268,7 @@ export const run: () => Promise<void> = suite({
     const countsOnOpening: number[] = [];
     const listener = vscode.languages.onDidChangeDiagnostics(() => countsOnOpening.push(errorsIn("base/api.yaml")));
     await click(node, "Deployment api");
-    await shows(lens, "Apply of prod");
+    await shows(lens, "Conflict with");
     await eventually("the file's own diagnostics", () => assert.ok(countsOnOpening.length > 0));
     listener.dispose();
     assert.deepEqual([...new Set(countsOnOpening)], [1]);

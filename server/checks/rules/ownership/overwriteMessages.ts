@@ -1,10 +1,13 @@
 /** The sentences about a live value that an apply overwrites. Each follows "Apply will ". */
 
+import { kubectlManager } from "../../../../shared/apply/lastApplied.ts";
+import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { mayBeRewritten } from "../../../../shared/ownership/consequences/comparison/settling.ts";
 import { type DetailText, extendDetail } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { findRevisionKind } from "../../../../shared/ownership/owners/rollouts/rollouts.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { explainEquivalentValues } from "../../../../shared/ownership/wording/changeText.ts";
 import { nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
@@ -72,16 +75,31 @@ export function composeLossMessage(
 function fillMessage(
   snapshot: Snapshot,
   messageId: OverwriteMessageId,
-  { managers }: OverwrittenField,
+  overwritten: OverwrittenField,
   field: string,
   difference: DifferenceSummary,
 ): DetailText {
-  const owner = formatOwnerNames(snapshot, managers);
+  const owner =
+    (messageId === "undo" && nameUnnamedKubectlWrite(snapshot, overwritten)) ||
+    formatOwnerNames(snapshot, overwritten.managers);
   return {
     detail: messages[messageId]({ owner, change: describeChange(field, difference) }),
     briefDetail: messages[messageId]({ owner, change: field }),
     holdsValues: difference.isWhole,
   };
+}
+
+/**
+ * Names a write by the manager "kubectl", whose name has no command. Since kubectl 1.19 only `rollout undo` updates
+ * under it, which restores a pod template.
+ */
+function nameUnnamedKubectlWrite(snapshot: Snapshot, { path, managers }: OverwrittenField): string | undefined {
+  if (formatOwnerNames(snapshot, managers) !== kubectlManager) return undefined;
+  const isRollback =
+    managers.every(({ operation }) => operation === "Update") &&
+    findRevisionKind(snapshot.object.value) !== undefined &&
+    isAtOrBelow(path, fieldPath("spec", "template"));
+  return isRollback ? "a rollback" : "a change by kubectl";
 }
 
 function describeChange(field: string, difference: DifferenceSummary): string {

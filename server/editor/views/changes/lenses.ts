@@ -5,7 +5,6 @@
 
 import { findDocumentStarts } from "../../../../shared/manifest/documents.ts";
 import { binarySearch, groupBy } from "../../../../shared/util/collections.ts";
-import type { SourceLocation } from "../../../repository/deployers/public.ts";
 import {
   appendVerdict,
   describeDataLoss,
@@ -19,7 +18,8 @@ import {
   prefixUnitName,
   rankByUrgency,
 } from "../../../unit/plan/public.ts";
-import type { LensStep, LocatedLens, Plan, PlannedObject } from "../../../unit/types/public.ts";
+import type { LensStep, LocatedLens, Plan, PlanAction, PlannedObject } from "../../../unit/types/public.ts";
+import { listGapSteps, markObjectLens, markUnitLens } from "../../queries/lensMarks.ts";
 import type { ShownPlans } from "../../store/model.ts";
 import { isComparedWithBase } from "../unitTree.ts";
 import { isHarm } from "./filePlans.ts";
@@ -44,129 +44,195 @@ function createDocumentFinder(text: string): (offset: number) => number {
   return (offset) => binarySearch(1, starts.length, (index) => (starts[index] ?? 0) > offset) - 1;
 }
 
+interface ShownFile {
+  readonly file: string;
+  readonly text: string;
+  readonly version: number;
+}
+
+/** A file with the plans that are shown for it, the most urgent first. */
+interface LensScope extends ShownFile {
+  readonly plans: readonly Plan[];
+  /** The objects that the file sends. */
+  readonly entries: readonly { readonly plan: Plan; readonly planned: PlannedObject }[];
+  findDocument(offset: number): number;
+  /** The steps for a plan's conflicts. They come from the file's own lens, since they act on its own plans. */
+  listOwnSteps(offset: number, plan: Plan): readonly LensStep[];
+}
+
+/** A lens that may be shown above the YAML document that contains `offset`. */
+type Candidate = Omit<LocatedLens, "range" | "opens"> & { readonly offset: number };
+
+/** What a document's lens can say, the most urgent first. A document shows the first candidate that it has. */
+const candidatesByPriority: readonly ((scope: LensScope) => readonly Candidate[])[] = [
+  listLosses,
+  listFailingObjects,
+  listHarmedUnits,
+  listDeclaredUnits,
+  listChangedObjects,
+];
+
 /**
  * Lists a file's lenses once the store has chosen its plans. `ownLenses` come from the file's own plans, which include
  * the results of dry runs.
  */
 export function listChangeLenses(
-  { file, text, version }: { readonly file: string; readonly text: string; readonly version: number },
-  { source, plans }: ShownPlans,
+  shownFile: ShownFile,
+  shown: ShownPlans,
   ownLenses: readonly LocatedLens[],
 ): readonly LocatedLens[] {
-  if (plans.length === 0) return ownLenses;
-  const losses = listFindings(plans).filter(losesData);
-  if (losses.length === 0 && plans.every(({ objects }) => objects.length === 0) && ownLenses[0]?.opens === "releases")
-    return ownLenses;
-  if (source === "own" && losses.length === 0 && ownLenses.length > 0) return ownLenses;
+  if (areOwnLensesEnough(shown, ownLenses)) return ownLenses;
+  const scope = createScope(shownFile, shown.plans, ownLenses);
+  const candidates = candidatesByPriority.flatMap((listCandidates) => listCandidates(scope));
+  const candidatesByDocument = groupBy(candidates.length > 0 ? candidates : listSummary(scope), ({ offset }) =>
+    scope.findDocument(offset),
+  );
+  const objectStarts = [...scope.entries.map(({ planned }) => planned), ...ownLenses].map(({ range }) => range.start);
+  const startsByDocument = new Map([
+    ...findDocumentStarts(scope.text).entries(),
+    ...objectStarts.map((start) => [scope.findDocument(start), start] as const),
+  ]);
+  return [...candidatesByDocument]
+    .map(([document, [{ offset: _, ...lens }]]): LocatedLens => {
+      const start = startsByDocument.get(document) ?? 0;
+      return { ...lens, range: { start, end: start }, opens: "preview" };
+    })
+    .sort((a, b) => a.range.start - b.range.start);
+}
 
+/** Only the commit's plans have the fixes of a data loss. */
+function areOwnLensesEnough({ source, plans }: ShownPlans, ownLenses: readonly LocatedLens[]): boolean {
+  if (plans.length === 0) return true;
+  if (ownLenses.length === 0 || getVerdict(plans).loss !== undefined) return false;
+  const asksForRelease = ownLenses[0]?.opens === "releases" && plans.every(({ objects }) => objects.length === 0);
+  return source === "own" || asksForRelease;
+}
+
+function createScope(shownFile: ShownFile, shownPlans: readonly Plan[], ownLenses: readonly LocatedLens[]): LensScope {
+  const { file, text, version } = shownFile;
+  const rank = (plan: Plan): number => rankByUrgency(getVerdict([plan]).outcome);
+  const plans = shownPlans.toSorted((a, b) => rank(a) - rank(b));
   const findDocument = createDocumentFinder(text);
-  const lensesByDocument = new Map<number, LocatedLens>();
-  const objectStarts = new Map<number, number>();
-  const locations = [
-    ...plans.flatMap(({ objects }) => objects.filter(({ removal }) => !removal)),
-    ...ownLenses.map(({ range }) => ({ file, range })),
-  ];
-  for (const location of locations) {
-    if (location.file === file) objectStarts.set(findDocument(location.range.start), location.range.start);
-  }
-  const documentStarts = findDocumentStarts(text);
-  const stepsByDocument = new Map<number, readonly LensStep[]>();
   const ownLensesByDocument = groupByDocument(ownLenses, text);
-  /**
-   * Returns the actions that resolve a failing plan's conflicts. They are taken from the lens that the open file
-   * computed itself, because the actions operate on the open file's plans and not on the commit's plans.
-   */
-  function listOwnSteps(document: number, plan: Plan | undefined): readonly LensStep[] {
-    if (plan === undefined || getVerdict([plan]).outcome !== "fail") return [];
-    const isOfPlan = ({ unit = plan.unit.id }: LocatedLens): boolean => unit === plan.unit.id;
-    return ownLensesByDocument.get(document)?.find(isOfPlan)?.steps ?? [];
-  }
-  /** Adds a document's lens unless it has one already, so callers add the most urgent verdict first. */
-  function add(
-    { range }: Pick<SourceLocation, "range">,
-    plan: Plan | undefined,
-    title: string,
-    planned?: PlannedObject,
-  ): void {
-    const document = findDocument(range.start);
-    const start = objectStarts.get(document) ?? documentStarts[document] ?? 0;
-    const target = {
-      ...(plan && plan.unit.source.kind !== "files" && { unit: plan.unit.id }),
-      ...(planned && { object: planned.object }),
-    };
-    if (lensesByDocument.has(document)) return;
-    const steps = stepsByDocument.get(document) ?? listOwnSteps(document, plan);
-    const outcome = planned?.action ?? (plan && getVerdict([plan]).outcome);
-    const isLoss = stepsByDocument.has(document);
-    // A data-loss lens gets no failure icon, since its title already starts with a warning sign.
-    const isFailure = outcome === "fail" && !isLoss;
-    const isDestructive = isLoss || outcome === "delete" || outcome === "replace";
-    const caveat =
-      !isLoss && (planned ? [planned] : (plan?.objects ?? [])).some(isComparedWithBase) ? " · no cluster" : "";
-    const marks = { ...(isFailure && { isFailure }), ...(isDestructive && { isDestructive }) };
-    lensesByDocument.set(document, {
-      range: { start, end: start },
-      title: title + caveat,
-      opens: "preview",
-      ...target,
-      steps,
-      ...marks,
-    });
-  }
-  const describeUnit = (plan: Plan): string =>
-    prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(getVerdict([plan])), [plan]));
-  const sortedPlans = [...plans].sort(
-    (a, b) => rankByUrgency(getVerdict([a]).outcome) - rankByUrgency(getVerdict([b]).outcome),
-  );
+  return {
+    ...{ file, text, version, plans, findDocument },
+    entries: plans.flatMap((plan) =>
+      plan.objects.flatMap((planned) => (planned.file === file && !planned.removal ? { plan, planned } : [])),
+    ),
+    listOwnSteps(offset, plan) {
+      if (getVerdict([plan]).outcome !== "fail") return [];
+      const isOfPlan = ({ unit = plan.unit.id }: LocatedLens): boolean => unit === plan.unit.id;
+      return ownLensesByDocument.get(findDocument(offset))?.find(isOfPlan)?.steps ?? [];
+    },
+  };
+}
 
+/** If all losses of the file's units are located in other files, they are shown at its top. */
+function listLosses(scope: LensScope): readonly Candidate[] {
+  const { file, plans, findDocument } = scope;
+  const losses = listFindings(plans).filter(losesData);
   const ownLosses = losses.filter((finding) => finding.file === file);
-  // If all losses of this file's units are located in other files, show them at the top of this one.
-  const lossGroups =
-    ownLosses.length > 0 ? groupBy(ownLosses, ({ range }) => findDocument(range.start)) : groupBy(losses, () => 0);
-  for (const [document, group] of lossGroups) {
+  const isHere = ownLosses.length > 0;
+  const groups = isHere ? groupBy(ownLosses, ({ range }) => findDocument(range.start)) : groupBy(losses, () => 0);
+  return [...groups.values()].flatMap((group, index) => {
+    const [finding] = group;
     const loss = findDataLoss(plans, group);
-    const start = documentStarts[document] ?? 0;
-    const plan = plans.find((candidate) => listFindings([candidate]).includes(group[0]));
-    const hasFix = ownLosses.length > 0 && stepsByDocument.size < maxLossesWithFix;
-    stepsByDocument.set(document, hasFix ? listLossSteps(plans, { file, text, version }, group[0]) : []);
-    if (loss !== undefined)
-      add({ range: { start, end: start } }, plan, `${lossPrefix}${describeDataLoss(loss)} · Preview`);
-  }
-  const entries = sortedPlans.flatMap((plan) =>
-    plan.objects.flatMap((planned) => (planned.file === file && !planned.removal ? { plan, planned } : [])),
+    const plan = plans.find((candidate) => listFindings([candidate]).includes(finding));
+    if (loss === undefined || plan === undefined) return [];
+    return {
+      offset: isHere ? finding.range.start : 0,
+      title: `${lossPrefix}${describeDataLoss(loss)} · Preview`,
+      ...toPreviewedUnit(plan),
+      steps: isHere && index < maxLossesWithFix ? listLossSteps(plans, scope, finding) : [],
+      isDestructive: true,
+    };
+  });
+}
+
+function listFailingObjects(scope: LensScope): readonly Candidate[] {
+  return scope.entries.filter(({ planned }) => planned.action === "fail").map((entry) => describeObject(scope, entry));
+}
+
+/** Lists the units whose failure the file causes, in an object of another file or in the unit as a whole. */
+function listHarmedUnits(scope: LensScope): readonly Candidate[] {
+  return scope.plans.flatMap((plan) =>
+    listFindings([plan])
+      .filter((finding) => finding.file === scope.file && isHarm(finding))
+      .map(({ range }) => describeUnit(scope, plan, range.start)),
   );
-  const describeObject = ({ plan, planned }: (typeof entries)[number]): string =>
-    describeObjectVerdict(planned, [plan, ...sortedPlans.filter((other) => other !== plan)], getUnitName(plan));
-  for (const entry of entries)
-    if (entry.planned.action === "fail") add(entry.planned, entry.plan, describeObject(entry), entry.planned);
-  for (const plan of sortedPlans)
-    for (const finding of listFindings([plan]))
-      if (finding.file === file && isHarm(finding)) add(finding, plan, describeUnit(plan));
-  for (const plan of sortedPlans) {
+}
+
+function listDeclaredUnits(scope: LensScope): readonly Candidate[] {
+  return scope.plans.flatMap((plan) => {
     const { declaredAt, declaration, source } = plan.unit;
-    const [gap] = plan.gaps;
     // A remote chart's objects are all located at the line that names the chart, where "it" would mean the release.
     const isDeclared = declaration !== undefined || (source.kind === "chart" && source.release.remote !== undefined);
-    if (isDeclared && declaredAt.file === file && getVerdict([plan]).outcome !== "unchanged")
-      add(
-        declaredAt,
-        plan,
-        describeUnit(plan) + (plan.objects.length === 0 && gap ? ` (${gap.shortReason ?? gap.reason})` : ""),
-      );
-  }
-  const deletingPlans = plans.filter((plan) => getVerdict([plan]).outcome === "delete");
-  for (const { plan, planned } of entries) {
-    // If the unit also deletes objects, as after a rename, "Would create it" would hide that. Show the unit's summary.
-    if (planned.action === "create" && deletingPlans.includes(plan)) add(planned, plan, describeUnit(plan));
-    else if (planned.action !== "unchanged") add(planned, plan, describeObject({ plan, planned }), planned);
-  }
-  const [entry] = entries;
-  const [urgentPlan] = sortedPlans;
-  if (lensesByDocument.size === 0 && entry !== undefined)
-    add(entry.planned, entry.plan, describeObject(entry), entry.planned);
-  if (lensesByDocument.size === 0 && urgentPlan !== undefined)
-    add({ range: { start: 0, end: 0 } }, urgentPlan, `Preview ${describeUnit(urgentPlan)}`);
-  return [...lensesByDocument.values()].sort((a, b) => a.range.start - b.range.start);
+    if (!isDeclared || declaredAt.file !== scope.file || getVerdict([plan]).outcome === "unchanged") return [];
+    const gap = plan.objects.length === 0 ? plan.gaps[0] : undefined;
+    const lens = describeUnit(scope, plan, declaredAt.range.start);
+    return gap
+      ? { ...lens, title: `${lens.title} (${gap.shortReason ?? gap.reason})`, steps: listGapSteps(gap) }
+      : lens;
+  });
+}
+
+function listChangedObjects(scope: LensScope): readonly Candidate[] {
+  return scope.entries.flatMap((entry) => {
+    const { plan, planned } = entry;
+    if (planned.action === "unchanged") return [];
+    // If the unit also deletes objects, as after a rename, "Would create it" would hide that.
+    const hidesDeletion = planned.action === "create" && getVerdict([plan]).outcome === "delete";
+    return hidesDeletion ? describeUnit(scope, plan, planned.range.start) : describeObject(scope, entry);
+  });
+}
+
+/** The lens of a file that has no other: that of its first object, or else of its most urgent unit. */
+function listSummary(scope: LensScope): readonly Candidate[] {
+  const [entry] = scope.entries;
+  if (entry !== undefined) return [describeObject(scope, entry)];
+  const lenses = scope.plans.slice(0, 1).map((plan) => describeUnit(scope, plan, 0));
+  return lenses.map((lens) => ({ ...lens, title: `Preview ${lens.title}` }));
+}
+
+function describeObject(scope: LensScope, { plan, planned }: LensScope["entries"][number]): Candidate {
+  const offset = planned.range.start;
+  const steps = scope.listOwnSteps(offset, plan);
+  const plans = [plan, ...scope.plans.filter((other) => other !== plan)];
+  return {
+    offset,
+    title: describeObjectVerdict(planned, plans, getUnitName(plan)) + noteMissingCluster([planned]),
+    ...toPreviewedUnit(plan),
+    object: planned.object,
+    steps,
+    ...markObjectLens(planned, plan, steps),
+    ...markDestruction(planned.action),
+  };
+}
+
+function describeUnit(scope: LensScope, plan: Plan, offset: number): Candidate {
+  const verdict = getVerdict([plan]);
+  const steps = scope.listOwnSteps(offset, plan);
+  const title = prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(verdict), [plan]));
+  return {
+    offset,
+    title: title + noteMissingCluster(plan.objects),
+    ...toPreviewedUnit(plan),
+    steps,
+    ...markUnitLens(plan, steps),
+    ...markDestruction(verdict.outcome),
+  };
+}
+
+function toPreviewedUnit({ unit }: Plan): Pick<LocatedLens, "unit"> {
+  return unit.source.kind === "files" ? {} : { unit: unit.id };
+}
+
+function noteMissingCluster(objects: readonly PlannedObject[]): string {
+  return objects.some(isComparedWithBase) ? " · no cluster" : "";
+}
+
+function markDestruction(action: PlanAction): Pick<LocatedLens, "isDestructive"> {
+  return action === "delete" || action === "replace" ? { isDestructive: true } : {};
 }
 
 /**
@@ -178,17 +244,18 @@ export function listOutdatedLenses(
   lastLenses: LensesByDocument,
   text: string,
 ): readonly LocatedLens[] {
-  const ownByDocument = groupByDocument(ownLenses, text);
+  const shownLenses = ownLenses.filter(({ isUnchanged }) => !isUnchanged);
+  const ownByDocument = groupByDocument(shownLenses, text);
   const starts = findDocumentStarts(text);
   const keptLenses = [...lastLenses].flatMap(([document, [lens]]) => {
     const start = starts[document];
     if (ownByDocument.has(document) || lens === undefined || start === undefined) return [];
     const offset = Math.min(Math.max(start, lens.range.start), (starts[document + 1] ?? text.length) - 1);
-    const { isFailure: _, ...withoutVerdict } = lens;
+    const { isFailure: _, isOnlyConflicts: __, ...withoutVerdict } = lens;
     return { ...withoutVerdict, range: { start: offset, end: offset }, title: checkingTitle, steps: [] };
   });
   return [
-    ...ownLenses.map((lens) => (lens.isFailure ? lens : { ...lens, title: checkingTitle, steps: [] })),
+    ...shownLenses.map((lens) => (lens.isFailure ? lens : { ...lens, title: checkingTitle, steps: [] })),
     ...keptLenses,
   ];
 }

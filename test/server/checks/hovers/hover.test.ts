@@ -112,7 +112,11 @@ data:
   const [given] = snapshots;
   if (given?.live.state !== "live") throw new Error("the fixture has no live object");
   const lines = buildLiveObjectHover(given, given.live.live, cursor)?.markdown.split("  \n");
-  expect(lines).toEqual(['**Set by "other"**', "Apply · last write 3 hours ago", "Also set by kubectl edit"]);
+  expect(lines).toEqual([
+    '**Set by "other"**',
+    "by a server-side apply · last write 3 hours ago",
+    "Also set by kubectl edit",
+  ]);
 });
 
 const printScaledFixture = (owners: string): string =>

@@ -128,6 +128,6 @@ test.each([
 });
 
 test("a manifest that only has such a name is still applied", async () => {
-  const { readLens } = await edit({ opened: stringify(read) });
+  const { readLens } = await edit({ opened: stringify(read).replace("info", "debug") });
   expect(await readLens()).not.toMatch(/Saving|so far/);
 });

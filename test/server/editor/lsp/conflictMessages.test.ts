@@ -94,6 +94,15 @@ const situations: Readonly<Record<string, Situation>> = {
     isForced: true,
     message: "Apply will undo kubectl scale: replicas 6 → 2",
   },
+  "an undone rollback": {
+    applied: deployment(),
+    live: deployment({ containers: [container("1.26")] }),
+    manager: "kubectl",
+    fieldsV1: inPod({ "f:containers": { 'k:{"name":"web"}': { "f:image": {} } } }),
+    isForced: true,
+    message: "Apply will undo a rollback: image 1.26 → 1.27",
+    diff: [],
+  },
 };
 
 function writeSituation({
@@ -142,7 +151,7 @@ test.each(Object.entries(situations))("%s", async (_name, situation) => {
   const lines = (await readHoverText(editor, uri, diagnostic?.range.start ?? { line: 0, character: 0 })).split("\n");
   expect(lines.filter((line) => line.startsWith("    ")).map((line) => line.trim())).toEqual(situation.diff);
   expect(lines.filter((line) => /^\S/.test(line))).toEqual([
-    expect.stringContaining("Update"),
+    expect.stringMatching(/^by an update|^\S+ \(Update/),
     expect.stringContaining("[Compare]"),
   ]);
 });

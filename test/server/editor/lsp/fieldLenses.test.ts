@@ -52,8 +52,7 @@ test("after Keep mine the lens offers the command, until the other manager write
   await waitForRow(workspace, uri, "Conflict with kubectl edit");
   await chooseMine(workspace, uri, ["web"]);
   expect(await waitForRow(workspace, uri, "Keeping mine")).toEqual([
-    "$(error) Apply will fail (1 apply conflict) | Decided: copy the command with force",
-    "$(error) Apply fails until forced · Keeping mine over kubectl edit | Copy the forced apply",
+    "$(error) Fails until forced · Keeping mine over kubectl edit | Copy the forced apply",
   ]);
   expect(await workspace.request(liveValuesRequest, { uri, firstLine: 0, lastLine: 20 })).toEqual([
     { line: 6, text: "live: 5" },
@@ -91,7 +90,7 @@ test("each contested line has its live value, and a base has that of its overlay
   const uri = await workspace.open("base/web.yaml");
   await waitForRow(workspace, uri, "Conflict with");
   expect(await workspace.request(liveValuesRequest, { uri, firstLine: 0, lastLine: 20 })).toEqual([
-    { line: 6, text: "live: 5", isUndecided: true },
+    { line: 6, text: "live: 5" },
   ]);
   const comparison = await workspace.request(compareFieldRequest, { uri, field: fieldOf("web") });
   expect(comparison?.mine).toMatch(/^apiVersion: .*replicas: 3\n.*image: /s);
@@ -116,8 +115,8 @@ test("a field of a packed chart is named in its lens, and has no live value besi
   });
   execFileSync("tar", ["czf", fileURLToPath(workspace.uriOf("shop.tgz")), "-C", root, "chart"]);
   const uri = await workspace.open("values.yaml");
-  expect((await waitForRow(workspace, uri, "Conflict with")).at(-1)).toMatch(
-    new RegExp(String.raw`^Conflict with kubectl edit · replicas of Deployment web \| ${keepMine}…`),
+  expect((await waitForRow(workspace, uri, "Conflict with")).at(-1)).toBe(
+    "$(error) Conflict with kubectl edit · replicas of Deployment web | Choose…",
   );
   expect(await workspace.request(liveValuesRequest, { uri, firstLine: 0, lastLine: 20 })).toEqual([]);
 });
@@ -140,7 +139,7 @@ test("the lens and the hover offer to remove a field that was edited by hand, an
   const workspace = await startWorkspace({ "web.yaml": manifest, "live/web.json": printLive("web") });
   const uri = await workspace.open("web.yaml");
   const rows = await waitForRow(workspace, uri, "Conflict with");
-  expect(rows.at(-1)).toBe(`Conflict with kubectl edit | ${keepMine}… | ${takeTheirs} | ${remove} | Compare`);
+  expect(rows.at(-1)).toBe(`$(error) Conflict with kubectl edit | ${keepMine}… | ${takeTheirs} | ${remove} | Compare`);
   const hover = JSON.stringify(await workspace.editor.hover(uri, { line: 6, character: 4 }));
   expect(hover).toMatch(new RegExp(String.raw` · \[${takeTheirs}\]\(\S+ \\"Copies the live 5 into your files`));
   expect(hover).toMatch(

@@ -114,7 +114,7 @@ test("Keep mine names the route that was added by hand", async () => {
     "added",
   );
   expect(shown.message).toContain("kubectl edit added /webhooks to rules");
-  expect(shown.lens).toEqual(["Conflict with kubectl edit", `${keepMine}…`, takeTheirs, "Compare"]);
+  expect(shown.lens).toEqual(["$(error) Conflict with kubectl edit", `${keepMine}…`, takeTheirs, "Compare"]);
   expect(shown.notes).toEqual(["paths:   live also has /webhooks"]);
   expect(shown.hover).toContain('with yours, which removes the path "/webhooks" of shop.example.com');
   expect(shown.titles).toContain(`${keepMine}: remove /webhooks from rules…`);
@@ -163,7 +163,7 @@ test("two edits of one text are named by their lines, and merge", async () => {
   const shown = await show({ ...editedPool, file: createSettings(10, "0.10") }, mergeBoth);
   expect(shown.message).toContain("kubectl edit changed line 2 of app.properties");
   expect(shown.lens).toEqual([
-    "Conflict with kubectl edit",
+    "$(error) Conflict with kubectl edit",
     `${keepMine}…`,
     `${takeTheirs}…`,
     `★ ${mergeBoth}…`,
@@ -187,7 +187,13 @@ test("an unknown applier holds back neither the two values nor the edits that ev
   const versions = { applied: create(10, "0.05"), live: create(40, "0.05"), file: create(10, "0.10") };
   const history = { ...editedPool, ...versions, isApplierUnknown: true };
   const { lens, hover, click } = await show(history, mergeBoth);
-  expect(lens).toEqual(["$(warning) May conflict with kubectl edit", `${takeTheirs}…`, mergeBoth, "Compare"]);
+  expect(lens).toEqual([
+    "$(warning) May conflict with kubectl edit",
+    `${takeTheirs}…`,
+    mergeBoth,
+    "Remove…",
+    "Compare",
+  ]);
   expect(hover).toContain("theirs  db.pool.size=40");
   expect(await click(mergeBoth)).toEqual([print(create(40, "0.10"))]);
 });
@@ -209,8 +215,8 @@ test("a line that both edited is not merged", async () => {
 
 test("a file that has their line already is decided, and offers the command", async () => {
   const { lens, allLenses, hover, notes } = await show({ ...editedPool, file: createSettings(40, "0.10") }, "Merged");
-  expect(lens).toEqual(["$(error) Apply fails until forced · Merged with kubectl edit", "★ Copy the forced apply"]);
+  expect(lens).toEqual(["$(error) Fails until forced · Merged with kubectl edit", "★ Copy the forced apply"]);
   expect(notes).toContainEqual(expect.stringMatching(/your file has all their changes, so force keeps them$/));
-  expect(allLenses[1]?.title).toBe("Decided: copy the command with force");
+  expect(allLenses).toHaveLength(2);
   expect(hover).toContain("Needs one forced apply, which overwrites nothing of theirs here");
 });

@@ -166,7 +166,8 @@ async function expectWeb({ editor, uriOf, getLenses, getSquiggles }: EditedRepos
     expect(lenses.filter((lens) => !expected.includes(lens))).toEqual([]);
   } else {
     const change = typed.tag === 1 ? "nothing" : "1 field and restart pods";
-    expect(lenses).toEqual([`1: Apply would change ${change}${isSaved ? "" : " · not saved"}`]);
+    const lens = `1: Apply would change ${change}${isSaved ? "" : " · not saved"}`;
+    expect(lenses).toEqual(typed.tag === 1 && isSaved ? [] : [lens]);
     expect(status?.text).toBe(
       `${typed.tag === 1 ? "no change" : "1 field would change"} · test${isSaved ? "" : " · not saved"}`,
     );
@@ -192,7 +193,7 @@ async function expectModel(workspace: EditedRepository, model: Model): Promise<v
     const lenses = await getLenses(file);
     expect(lenses.filter((lens) => lens.includes("$(error)"))).toHaveLength(hasConflict ? 1 : 0);
     if (hasHelm) continue;
-    expect(lenses).toEqual(["1: Not checked: helm was not found at /missing/helm"]);
+    expect(lenses).toEqual(["1: Not checked: helm was not found at /missing/helm", "1: Set its path…"]);
     expect(editor.statuses.get(uriOf(file))?.text).toBe("not checked: helm was not found at /missing/helm");
   }
 }
@@ -294,7 +295,7 @@ test.each([
   const workspace = await startConnected({ "web.yaml": printWeb(committedWeb), ...files }, settings);
   const { open, write, type, notify, getLenses, getSquiggles, getProblems } = workspace;
   await open(file);
-  await settle(workspace, async () => expect((await getLenses(file)).join()).toMatch(/nothing|No change/));
+  await settle(workspace, async () => expect((await workspace.getStatus(file))?.text).toMatch(/no change/));
   // The editor reports the reload as an edit, and no save.
   const markers = "<<<<<<< HEAD\n  replicas: 5\n=======\n  replicas: 4\n>>>>>>> main\n";
   write(file, printWeb(committedWeb).replace("  replicas: 5\n", markers));

@@ -93,7 +93,7 @@ test("an old conflict that blocks an edit says so, and a new one counts", async 
     text: expect.stringMatching(/^1 apply conflict.* · not saved$/),
     tooltip: expect.stringContaining("1 problem was already there"),
   });
-  expect((await getLenses("plain/web.yaml"))[1]).toContain("Fix: Resolve the conflict…");
+  expect((await getLenses("plain/web.yaml"))[0]).toBe("7: $(error) Conflict with the HPA");
   await type("plain/web.yaml", "replicas: 3", "replicas: 4");
   expect(await viewWith("\nFails: the HPA sets replicas to 5 (web.yaml:7)")).not.toContain("Blocked");
   expect((await getTree())?.harmCount).toBe(1);
@@ -251,8 +251,11 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
     const position = { line: 1, character: 8 };
     const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri, position });
     const hover = JSON.stringify(await editor.hover(uri, position));
-    for (const text of [(await getLenses(file)).join(), hover, diffs[0]?.after]) expect(text).toMatch(verdict);
-    expect((await getLenses(file)).join().includes("Fix: ")).toBe(fails(model));
+    for (const text of [hover, diffs[0]?.after]) expect(text).toMatch(verdict);
+    const lenses = (await getLenses(file)).join();
+    expect(lenses).toMatch(
+      { fail: /^7: \$\(error\) Conflict with/, update: verdict, unchanged: /^$|not saved$/ }[action],
+    );
     const replicas = { start: { line: 6, character: 4 }, end: { line: 6, character: 4 } };
     const titles = (await editor.fixes(uri, replicas, await editor.diagnostics(uri))).map(({ title }) => title);
     expect(titles.some((title) => title.startsWith(`${takeTheirs}: `))).toBe(fails(model));

@@ -11,6 +11,7 @@ import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { visibleDocumentsNotification } from "../../../../shared/messages.ts";
 import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { changesStatusUri } from "../../../../shared/protocol/units.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { type EditedRepository, editRepository } from "../../../support/changes.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
@@ -275,10 +276,15 @@ function expectLenses(
   const statements = lenses.flatMap((lens) => lens.split(" · ")).filter((text) => /fail|conflict|change/i.test(text));
   for (const statement of statements.filter((text) => !text.includes("Fix: ")))
     expect(statement).toMatch(new RegExp(claims.join("|")));
+  for (const [, row] of groupBy(lenses, (lens) => Number.parseInt(lens, 10)))
+    expect(
+      row.map((lens) => lens.replace(/^\d+: /, "").replace(/^\$\(\w+\)/, "*")).join(" | ").length,
+    ).toBeLessThanOrEqual(80);
   const fails = applies.some((apply) => (objectName ? getAction(apply) === "fail" : apply.conflictCount > 0));
   expect(lenses.some((lens) => lens.includes("$(error)"))).toBe(fails);
   if (fails) return;
   if (applies.some((apply) => getAction(apply) === "update")) expect(lenses.join()).toMatch(/would change/);
+  else if (objectName !== undefined && !isUnsaved) expect(lenses).toEqual([]);
   for (const lens of lenses) expect(lens.endsWith("not saved"), lens).toBe(isUnsaved);
 }
 

@@ -4,7 +4,7 @@ import { lineOwnersRequest } from "../../../../shared/protocol/owners.ts";
 import { manifest } from "../../../support/shop.ts";
 import { overlayFiles, plainFiles, startWorkspace } from "../../../support/workspace.ts";
 
-const note = "the HPA sets this · live 5";
+const note = "set by the HPA · live 5";
 
 test.each([
   ["web.yaml", plainFiles],

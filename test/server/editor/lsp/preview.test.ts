@@ -2,11 +2,9 @@
  * @module-tag kubectl
  */
 import { expect, test } from "vitest";
-import { CodeLensRequest } from "vscode-languageserver";
 import {
   type ApplyPreview,
   type PreviewApplyParams,
-  previewApplyCommand,
   previewApplyRequest,
 } from "../../../../shared/protocol/preview.ts";
 import { type Review, reviewRequest } from "../../../../shared/protocol/review.ts";
@@ -48,15 +46,12 @@ async function choose(workspace: TestWorkspace, { diffs: [diff] }: ApplyPreview,
   })) as Review;
 }
 
-test("the verdict lens opens a diff of only what the apply changes, and the diff follows typing", async () => {
+test("the preview is a diff of only what the apply changes, and the diff follows typing", async () => {
   const workspace = await startWorkspace({ ...plainFiles, "live/web.json": withDefaults });
   const { editor } = workspace;
   const uri = await workspace.open("web.yaml");
-  await preview(workspace, { uri });
-  const [lens] = (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
-  expect(lens?.command?.command).toBe(previewApplyCommand);
-  const shown = await preview(workspace, lens?.command?.arguments?.[0]);
-  expect(shown.diffs[0]?.after.split("\n")[0]).toBe(lens?.command?.title.replace("$(error)", "# ✖"));
+  const shown = await preview(workspace, { uri });
+  expect(shown.diffs[0]?.after.split("\n")[0]).toBe("# ✖ Apply will fail (1 apply conflict)");
   expect(changedLines(shown)).toEqual([
     "-# Live (live/web.json)",
     "-  replicas: 5",

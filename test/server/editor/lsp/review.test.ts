@@ -42,7 +42,7 @@ test("the squiggle, the lens, the hover and the quick fixes have the same resolu
   expect(diagnostics.map(({ message }) => message)).toEqual(["Apply will fail: the HPA sets replicas to 5"]);
   const labels = [`${keepMine}…`, takeTheirs, `★ ${remove}`, "Compare"];
   const [outcome, ...lenses] = await listLensCommands(workspace, uri);
-  expect(outcome?.title).toBe("Conflict with the HPA");
+  expect(outcome?.title).toBe("$(error) Conflict with the HPA");
   expect(listRows(await requestReview(editor, outcome?.arguments?.[0]))).toEqual([
     "replicas: [leave] take-theirs keep-mine",
   ]);
@@ -70,7 +70,7 @@ test("a resolution that fails its simulation leaves the lens once typing pauses"
     () => listLensCommands(workspace, uri),
     (commands) => !commands.some(({ title }) => title.includes(remove)),
   );
-  expect(lenses.map(({ title }) => title)).toEqual(["Conflict with the HPA", `${keepMine}…`, "Compare"]);
+  expect(lenses.map(({ title }) => title)).toEqual(["$(error) Conflict with the HPA", `${keepMine}…`, "Compare"]);
 });
 
 test("an edit by hand starts without a choice, and force waits until every conflict of the file has one", async () => {
@@ -283,7 +283,7 @@ test("the lens of an overwrite names the manager, cut short and without icons", 
   const values = { base: "info", mine: "info", theirs: "debug" };
   const { lenses, liveValues } = await compare("ConfigMap", values, `$(check)${"x".repeat(99)}`);
   expect(lenses[0]?.title).toMatch(/^\$\(warning\) Apply will overwrite a change by "\$\u200a\(check\)x{10,15}…$/);
-  expect(liveValues).toEqual([{ line: 8, text: "live: debug", isLost: true, isUndecided: true }]);
+  expect(liveValues).toEqual([{ line: 8, text: "live: debug", isLost: true }]);
 });
 
 test("a live value cannot leave the hover's code block", async () => {

@@ -49,8 +49,6 @@ test("the tree leads from a unit to its fields: to the source line, or to the li
   expect("text" in live && live.text.split("\n")[live.line]).toMatch(/replicas: 5 +# the HPA/);
 });
 
-const resolveLens = "$(lightbulb) Fix: Resolve the conflict…";
-
 test.each(["namespace: shop", "# changes nothing"])(
   "a closed file's finding counts once in every surface: %s",
   async (line) => {
@@ -73,7 +71,7 @@ test.each(["namespace: shop", "# changes nothing"])(
     const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
     expect(lenses?.map(({ command }) => command?.title)).toEqual([
       "$(error) Preview prod: 1 apply conflict",
-      resolveLens,
+      "$(lightbulb) Fix: Resolve…",
       "1 is in another file",
     ]);
     const status = await editor.until(
@@ -110,17 +108,17 @@ test("a base of several overlays shows the verdict of each", async () => {
   ]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
-    "$(error) Apply of prod will fail (1 apply conflict) · Apply of dev would change nothing",
-    resolveLens,
-    "Conflict with the HPA",
+    "$(error) Conflict with the HPA",
     `${keepMine}…`,
     takeTheirs,
     `★ ${remove}`,
     "Compare",
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
-  expect(await request(previewApplyRequest, lenses?.[0]?.command?.arguments?.[0])).toMatchObject({
-    diffs: [{ after: expect.stringContaining("Apply of prod will fail") }],
+  expect(await request(previewApplyRequest, { uri })).toMatchObject({
+    diffs: expect.arrayContaining([
+      expect.objectContaining({ after: expect.stringContaining("Apply of prod will fail") }),
+    ]),
   });
   expect(JSON.stringify(await editor.hover(uri, { line: 6, character: 3 }))).toContain("kube-controller-manager");
   expect(await request(unitProblemsRequest, withTabs(uri))).toEqual([]);

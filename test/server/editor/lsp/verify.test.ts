@@ -8,7 +8,6 @@ import {
   type DryRunResponse,
   dryRunPlanRequest,
   dryRunRequest,
-  showStatusMenuCommand,
 } from "../../../../shared/messages.ts";
 import { previewApplyCommand } from "../../../../shared/protocol/preview.ts";
 import { type ApiServer, declareDryRuns, startApiServer } from "../../../support/apiServer.ts";
@@ -60,10 +59,10 @@ async function start(options: WireOptions = {}): Promise<{ server: ApiServer; ed
   return { server, editor };
 }
 
-/** The verdicts, without the fixes beside them. */
+/** The lenses that state a failure, without the choices beside them. */
 const lensesOf = async (editor: LspClient): Promise<readonly CodeLens[]> =>
-  ((await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? []).filter(
-    ({ command }) => command?.command === previewApplyCommand || command?.command === showStatusMenuCommand,
+  ((await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? []).filter(({ command }) =>
+    command?.title.startsWith("$(error)"),
   );
 const titlesOf = async (editor: LspClient): Promise<readonly (string | undefined)[]> =>
   (await lensesOf(editor)).map(({ command }) => command?.title);
@@ -72,25 +71,17 @@ const untilTitles = (editor: LspClient, ...titles: readonly string[]): Promise<u
     () => titlesOf(editor),
     (found) => JSON.stringify(found) === JSON.stringify(titles),
   );
-const conflicts = "$(error) Apply will fail (1 apply conflict)";
-const confirmed = `${conflicts} · confirmed by the cluster`;
+const conflicts = "$(error) Conflict with the HPA";
+const verdict = "$(error) Apply will fail (1 apply conflict)";
+const confirmed = `${verdict} · confirmed by the cluster`;
 const second = manifest.replace("name: web\n", "name: api\n");
 
-test("each object gets a lens once its live object arrives, with the command's arguments", async () => {
+test("each conflict gets one lens once its live object arrives", async () => {
   const { server, editor } = await start();
   await editor.open(uri, `${manifest}---\n${second}`);
   expect(await titlesOf(editor)).toEqual([]);
   await untilTitles(editor, conflicts, conflicts);
-  const line = manifest.split("\n").length;
-  expect(await lensesOf(editor)).toMatchObject(
-    [0, line].map((at) => {
-      const position = { line: at, character: 0 };
-      return {
-        range: { start: position, end: position },
-        command: { command: previewApplyCommand, arguments: [{ uri, object: expect.stringContaining("Deployment") }] },
-      };
-    }),
-  );
+  expect((await lensesOf(editor)).map(({ range }) => range.start.line)).toEqual([6, manifest.split("\n").length + 6]);
   expect(server.requests.filter(isSent)).toEqual([]);
 });
 
@@ -114,7 +105,11 @@ test("confirmation precedes the dry run, whose result goes to the caller and the
     severity: "information",
   });
   expect(server.requests.filter(isSent)).toEqual([reviews, dryRun("api")]);
-  await untilTitles(editor, conflicts, confirmed);
+  await untilTitles(editor, confirmed, conflicts, conflicts);
+  expect((await lensesOf(editor))[0]).toMatchObject({
+    range: { start: params.position },
+    command: { command: previewApplyCommand, arguments: [{ uri, object: expect.stringContaining("api") }] },
+  });
   await editor.change(uri, `${manifest}---\n${second.replace("replicas: 3", "replicas: 4")}`);
   await untilTitles(editor, conflicts, conflicts);
 });
@@ -151,7 +146,7 @@ test("lenses are refreshed when a live object arrives and when a dry run finishe
   expect(await titlesOf(editor)).toEqual([conflicts]);
   await verified(editor, { uri, position: { line: 0, character: 0 } });
   await untilTold(before);
-  await untilTitles(editor, confirmed);
+  await untilTitles(editor, confirmed, conflicts);
 });
 
 test("without patch permission no dry run is sent, and the reason is shown", async () => {
@@ -167,7 +162,7 @@ test("without patch permission no dry run is sent, and the reason is shown", asy
   });
   // For the kind, and then for the object's name.
   expect(server.requests.filter(isSent)).toEqual([reviews, reviews]);
-  await untilTitles(editor, `${conflicts} · the dry run didn't work`);
+  await untilTitles(editor, `${verdict} · the dry run didn't work`, conflicts);
 });
 
 test("a server without dry-run support is sent nothing, and the reason is shown", async () => {
@@ -211,7 +206,7 @@ test("a save triggers a dry run only with verify.onSave", async () => {
   await editor.configure({ cluster: { connect: "auto", kubeconfig: server.kubeconfig() }, verify: { onSave: true } });
   await untilTitles(editor, conflicts);
   await editor.save(uri);
-  await untilTitles(editor, confirmed);
+  await untilTitles(editor, confirmed, conflicts);
   expect(server.requests.filter(isSent)).toEqual([reviews, dryRun()]);
 });
 

@@ -33,8 +33,8 @@ test("a values file of any name gets the Makefile's command, and one click keeps
   const edited = await edit({ Makefile: `deploy:\n\t${deploy} --set tag=$(TAG) --set a=1\n` }, "prod.yaml");
   expect(await edited.lensesWith("Makefile")).toEqual([
     "1: Makefile deploys this as release metrics in system, from sigs/metrics-server",
-    "1: Use this",
-    "1: Other…",
+    "2: Use this",
+    "2: Other…",
   ]);
   await expect.poll(() => edited.getStatus("prod.yaml")).toMatchObject({ icon: "question", needsChoice: true });
   const [rule] = parsePathRules(await acceptProposal(edited, "prod.yaml")).rules;
@@ -60,7 +60,7 @@ test("a README counts only where no script deploys the file", async () => {
   expect(await documented.lensesWith("README.md deploys this as release metrics in docs")).toHaveLength(3);
   expect(await acceptProposal(documented, "prod.yaml")).toContain("unknownValues: [key]");
   const scripted = await edit({ "README.md": readme, "up.sh": deploy }, "prod.yaml");
-  expect(await scripted.lensesWith("up.sh deploys this")).toContain("1: Use this");
+  expect(await scripted.lensesWith("up.sh deploys this")).toContain("2: Use this");
 });
 
 test("a changed script changes the proposal", async () => {
@@ -68,7 +68,7 @@ test("a changed script changes the proposal", async () => {
   expect(await edited.getLenses("prod.yaml")).toEqual([]);
   edited.write("up.sh", deploy);
   await edited.notify("up.sh");
-  expect(await edited.lensesWith("up.sh")).toContain("1: Use this");
+  expect(await edited.lensesWith("up.sh")).toContain("2: Use this");
 });
 
 test("a values file without a command says that it is not checked", async () => {
@@ -118,11 +118,11 @@ test("a new entry has only the files that it names checked", async () => {
 
 test.each([
   [`if x; then ${deploy} --force-conflicts; else ${deploy}; fi`, /This may be deployed in 2 ways/],
-  [`[ "$FORCE" ] && ${deploy} --force-conflicts`, /up.sh may deploy this .*, with --force-conflicts/],
+  [`[ "$FORCE" ] && ${deploy} --force-conflicts`, /up.sh may deploy this .*with --force-conflicts/],
   [`${deploy} $EXTRA`, /up.sh may deploy this/],
 ])("%s is not proposed as a fact", async (script, title) => {
   const edited = await edit({ "up.sh": script }, "prod.yaml");
-  expect((await edited.lensesWith("deploy"))[0]).toMatch(title);
+  expect((await edited.lensesWith("deploy")).join()).toMatch(title);
 });
 
 test("a changed values file beside one that has a release still leads to the list of releases", async () => {

@@ -1,0 +1,28 @@
+/** What an open file's own lenses and those of the commit have in common. */
+
+import { countOtherErrors, describeObjections, getVerdict } from "../../unit/plan/public.ts";
+import type { Gap, LensStep, LocatedLens, Plan, PlannedObject } from "../../unit/types/public.ts";
+
+type Marks = Pick<LocatedLens, "isFailure" | "isUnchanged" | "isOnlyConflicts">;
+
+/** `steps` are those of `listConflictSteps`. The result of a dry run is always shown, since the user asked for it. */
+export function markObjectLens(planned: PlannedObject, plan: Plan, steps: readonly LensStep[]): Marks {
+  const { action, verified } = planned;
+  if (action === "fail") return markFailure(verified === undefined && countOtherErrors(planned) === 0, steps);
+  const isUnchanged = action === "unchanged" && verified === undefined && describeObjections([plan]) === "";
+  return isUnchanged ? { isUnchanged } : {};
+}
+
+export function markUnitLens(plan: Plan, steps: readonly LensStep[]): Marks {
+  const { outcome, otherErrorCount } = getVerdict([plan]);
+  return outcome === "fail" ? markFailure(otherErrorCount === 0, steps) : {};
+}
+
+/** A second step leads to conflicts that have no place in the file. */
+function markFailure(hasOnlyConflicts: boolean, steps: readonly LensStep[]): Marks {
+  return { isFailure: true, ...(hasOnlyConflicts && steps.length === 1 && { isOnlyConflicts: true }) };
+}
+
+export function listGapSteps(gap: Pick<Gap, "cause"> | undefined): readonly LensStep[] {
+  return gap?.cause === "tool-missing" ? [{ runs: "toolSettings", title: "Set its path…" }] : [];
+}
