@@ -22,6 +22,9 @@ export function labelIntent(intent: Intent): string {
 /** The name of `leave` where it takes the field out of the files. */
 export const removalLabel = "Remove";
 
+/** The other name of `leave` on the command line, where it is a removal. JSON has only `leave`. */
+export const removalChoice = "remove";
+
 /** The one name of a choice, for every lens, link, menu, review and question. */
 export function labelChoice({ intent, isRemoval }: Pick<Offer, "intent" | "isRemoval">): string {
   return isRemoval ? removalLabel : labelIntent(intent);
@@ -46,7 +49,7 @@ export interface FieldOffers {
   readonly applyEffect?: string | undefined;
   /** Set if the deployer has that effect by itself. It holds only for a finding that says that the field changes. */
   readonly reversion?: Reversion | undefined;
-  /** The recommended one first. */
+  /** In the order of `orderIntents`. */
   readonly offers: readonly Offer[];
   /** Why the field cannot be removed: "a container needs one". Sanitized. */
   readonly removalObstacle?: string | undefined;
@@ -79,9 +82,12 @@ export interface Offer {
   readonly needsReview: boolean;
 }
 
-/** A lens and a hover list the offers in one order, so that an offer does not move with the recommendation. */
-export function sortOffers(offers: readonly Offer[]): readonly Offer[] {
-  return offers.toSorted((a, b) => intents.indexOf(a.intent) - intents.indexOf(b.intent));
+/** Enter takes a menu's first row, so the choices that keep the live value come before those that lose it. */
+const choiceOrder: readonly Intent[] = ["merge", "take-theirs", "leave", "take-over", "keep-mine"];
+
+/** The one order of every menu, lens, review and advice. */
+export function orderIntents(recommended?: Intent): readonly Intent[] {
+  return recommended === undefined ? choiceOrder : [...new Set([recommended, ...choiceOrder])];
 }
 
 /** The text of a lens or a link: "★ Merge…". The star recommends it, and the ellipsis says that it opens the review. */

@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import * as vscode from "vscode";
-import { formatOfferLabel, formatOfferTitle, type Intent, sortOffers } from "../../shared/intents.ts";
+import { formatOfferLabel, formatOfferTitle, type Intent } from "../../shared/intents.ts";
 import type { ObjectDiff, PreviewProblem } from "../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../shared/protocol/review.ts";
 import { revealSource } from "../documents.ts";
@@ -120,7 +120,7 @@ async function offerResolutions({ diff, problem }: PreviewConflict): Promise<voi
 
 function toResolutionLenses(problem: PreviewProblem): readonly vscode.CodeLens[] {
   const range = new vscode.Range(problem.line, 0, problem.line, 0);
-  const commands = sortOffers(problem.contested?.offers ?? []).map(
+  const commands = (problem.contested?.offers ?? []).map(
     (offer): vscode.Command => ({
       title: escapeUiText(formatOfferLabel({ ...offer, needsReview: false })),
       tooltip: offer.effect,

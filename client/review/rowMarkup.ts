@@ -1,7 +1,6 @@
 /** Renders the review's rows: the lines that differ, with those that the choice loses struck through, and the choices. */
 
 import { type DiffLine, formatDiffLinePrefix } from "../../shared/fieldDiff.ts";
-import { intents } from "../../shared/intents.ts";
 import { noChoice, type ReviewChoice, type ReviewRow, removeChoice } from "../../shared/protocol/review.ts";
 import { groupBy } from "../../shared/util/collections.ts";
 import { formatAge, formatCount } from "../../shared/util/text.ts";
@@ -85,8 +84,7 @@ function renderLine(line: DiffLine, chosen: string | undefined): string {
 
 function renderAnswer(row: ReviewRow, isUndecided: boolean): string {
   const { id, choices, warnings, remarks, obstacles } = row;
-  const findRank = (choice: ReviewChoice): number => (intents as readonly string[]).indexOf(choice.id);
-  const buttons = choices.toSorted((a, b) => findRank(a) - findRank(b)).map((choice) => renderChoice(row, choice));
+  const buttons = choices.map((choice) => renderChoice(row, choice));
   const parts = [
     ...(buttons.length === 0 ? [] : [`<span class="choices">${buttons.join("")}</span>`]),
     ...(isUndecided ? ['<span class="badge">choose one</span>'] : []),

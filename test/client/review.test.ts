@@ -83,10 +83,10 @@ test("an unknown applier gets a link that asks whose fields to keep", () => {
   expect(renderReview({ ...state, phase: "done" })).not.toContain("chooseApplier");
 });
 
-test("the buttons keep their order, whichever is recommended", () => {
+test("the buttons have the order of the menu", () => {
   const toChoice = (id: string) => ({ id, label: id, effect: "", isRecommended: id === "leave" });
-  const markup = renderReview(toState({ rows: [{ ...row, choices: ["leave", "keep-mine", "merge"].map(toChoice) }] }));
-  expect(markup).toMatch(/>keep-mine<.*>merge<.*★<\/span>leave</);
+  const markup = renderReview(toState({ rows: [{ ...row, choices: ["leave", "merge", "keep-mine"].map(toChoice) }] }));
+  expect(markup).toMatch(/★<\/span>leave<.*>merge<.*>keep-mine</);
 });
 
 test.each(["open", "done", "outdated"] as const)(

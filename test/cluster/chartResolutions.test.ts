@@ -362,7 +362,7 @@ data:
     await fill("b25l");
     expect((await run("check")).stdout).not.toMatch(/force every|No edit leaves|can't leave/);
     const { stdout: questions } = await run("resolve");
-    expect(questions.match(/\[leave\].*/g)).toEqual([expect.stringContaining(edit)]);
+    expect(questions.match(/\[(?:leave|remove)\].*/g)).toEqual([expect.stringContaining(edit)]);
     expect(questions).not.toMatch(isInstalled ? /\[keep-mine\].*recommended/ : /recommended/);
 
     const { stdout, code } = await run("resolve --choose data.tls.key=leave --write -o json");
@@ -465,7 +465,7 @@ test("Helm 3 leaves a volume beside the chart's null to an unknown program, afte
   const patch = JSON.stringify({ spec: { template: { spec: { volumes: [{ name: "mesh", emptyDir: {} }] } } } });
   const inject = (): Promise<string> => kubectl(`patch deploy/web --field-manager=meshd -p ${patch}`);
   await inject();
-  expect((await run("resolve")).stdout).toMatch(/\[leave\].*Helm 3 deletes it once, until its owner sets it again\)/);
+  expect((await run("resolve")).stdout).toMatch(/\[remove\].*Helm 3 deletes it once, until its owner sets it again\)/);
   expect(await run("resolve --choose volumes=leave --write")).toMatchObject({ code: 0 });
   await upgrade();
   await inject();

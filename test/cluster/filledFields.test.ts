@@ -139,14 +139,14 @@ test.concurrent("a hotfix of a value in the user's own text is written there", a
   await project.helm(line);
 });
 
-test.concurrent("a post-renderer is listed last, and its patch survives another item above its own", async () => {
+test.concurrent("a post-renderer is listed before force, and its patch survives another item above its own", async () => {
   const project = createProject("patch-by-position");
   await project.helm("package chart");
   const line = "upgrade --install app app-1.0.0.tgz -f prod.yaml --create-namespace";
   await project.helm(line);
   await project.kubectl("set env deployment/app LOG_LEVEL=debug");
   expect((await project.runResolve(`-- helm ${line}`)).stdout).toMatch(
-    /\[keep-mine\].*\[take-theirs\].*--post-renderer/s,
+    /\[take-theirs\].*--post-renderer.*\[keep-mine\]/s,
   );
   await project.runResolve(`--choose-all kubectl-set=take-theirs --write -- helm ${line}`);
   project.write("prod.yaml", "extraEnv: [REGION, ZONE]\n");

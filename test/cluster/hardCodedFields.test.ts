@@ -89,7 +89,7 @@ test("a dependency is forced, or changed in a local copy", { timeout }, async ()
   await editMode("store");
   expect(await inspect(root, "store/Chart.yaml")).toMatchObject({
     messages: [
-      "Upgrade will fail: kubectl edit changed data.mode of ConfigMap store to other. To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, set it with the post-renderer that resolve writes",
+      "Upgrade will fail: kubectl edit changed data.mode of ConfigMap store to other. To keep it, set it with the post-renderer that resolve writes. To undo that edit, apply once with --server-side=true --force-conflicts",
     ],
     notes: [],
   });
@@ -141,7 +141,7 @@ test.each([
     release: "search",
     manager: "kubectl-edit",
     advice:
-      "To undo that edit, apply once with --force-conflicts. To keep it, set it with a patch in the kustomization",
+      "To keep it, set it with a patch in the kustomization. To undo that edit, apply once with --force-conflicts",
     patches: keepingPatches,
   },
   {

@@ -353,7 +353,10 @@ test.each(setups)(
       deploy === byHelmRelease ? { manager: "helm", with: "server-side" } : {},
     );
     const fix = menu.find(({ id }) => id === "leave") ?? expect.unreachable();
-    expect(fix === menu[0]).toBe(setup.lacksEvidence !== true);
+    expect(fix === menu[0]).toBe(
+      fix.resolution?.isRecommended === true || menu.every(({ id }) => id !== "take-theirs"),
+    );
+    if (setup.lacksEvidence) expect(fix.resolution?.isRecommended).toBe(false);
     await checkingAddedEntries(root, "web", async () => writeFix(fix));
     const fixedFiles = readFiles(root, files);
     expect(
@@ -416,7 +419,8 @@ test.each([
     expect((await runCommand("check --helm web --release web", root, namespace)).stdout).toContain(
       "inside {{- if .Release.IsInstall }}",
     );
-    const [fix = expect.unreachable()] = await listMenuOf(root, "web/templates/web.yaml", namespace);
+    const menu = await listMenuOf(root, "web/templates/web.yaml", namespace);
+    const fix = menu.find(({ id }) => id === "leave") ?? expect.unreachable();
     expect(fix.resolution?.editTexts).toEqual([expect.stringContaining("inside {{- if .Release.IsInstall }}")]);
     await checkingAddedEntries(root, "web", async () => writeFix(fix));
     expect([await deploy(namespace), await deploy(namespace), await deploy(`${namespace}-new`)]).toEqual([

@@ -5,6 +5,7 @@
  */
 export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> = {
   "A field manager's name is data in the cluster, whichever tool applies the unit.": [
+    "server/checks/resolutions/undoneRestart.ts",
     "server/checks/rules/removals/leftBehind.ts",
     "server/editor/setup/releaseQuestions.ts",
     "shared/ownership/owners/deployers.ts",

@@ -9,7 +9,7 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
-import type { Intent } from "../../../shared/intents.ts";
+import { type Intent, orderIntents } from "../../../shared/intents.ts";
 import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import { isAppliersSecondaryEntry } from "../../../shared/ownership/owners/owners.ts";
@@ -42,13 +42,7 @@ import {
   judgeDisputedRemoval,
   listProposals,
 } from "./proposals.ts";
-import {
-  findHarmlessForce,
-  isLastResort,
-  isSpecificToLiveObject,
-  orderIntents,
-  recommendIntent,
-} from "./recommendation.ts";
+import { findHarmlessForce, isLastResort, isSpecificToLiveObject, recommendIntent } from "./recommendation.ts";
 import { isImageSetAtRelease } from "./releasedImages.ts";
 import { isRemoval } from "./removal.ts";
 import { keepPolicyInstruction } from "./secretPlaceholders.ts";
@@ -163,7 +157,7 @@ function needsForce({ options }: Proposal): boolean {
 
 function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean): readonly Intent[] {
   const { kind, habit, field, authorship } = dispute;
-  return orderIntents(dispute).filter((intent) => {
+  return orderIntents().filter((intent) => {
     if (kind === "extra") return isAvailable(intent);
     if (isLastResort(dispute, intent)) return false;
     // A `lookup` is proposed for a patch by hand only if a script may well repeat that patch, as after a failover.

@@ -26,10 +26,13 @@ import { describeAddingFields, getIntentWords } from "./intentWords.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
 import { planCommands } from "./steps.ts";
+import { adviseOnUndoneRestart } from "./undoneRestart.ts";
 
 /** Words the advice for an `extra` dispute. `proposals` holds the recommended proposal alone, or else all choices. */
 export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Proposal[]): Advice {
   const { snapshot, leftovers, habit } = dispute;
+  const restartAdvice = adviseOnUndoneRestart(dispute);
+  if (restartAdvice !== undefined) return composeAdvice(restartAdvice);
   const { purpose, instruction } = describeAddingFields(dispute);
   const guide = pointToGuide(chooseGuide(dispute));
   const addAdvice = `To ${purpose}, ${instruction}`;

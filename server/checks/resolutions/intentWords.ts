@@ -7,6 +7,7 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { asMap, hasChildren, isCollection, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import { differsOnlyInNotation } from "../../../shared/ownership/model/compareValues.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
@@ -59,9 +60,13 @@ const wordsByAction = {
   "keep-mine: overwrite": ({ values, lines, lostItems, itemEffects, owners, forNow, untilNextWrite }, dispute) => ({
     short: {
       action(name) {
-        if (values) return `overwrite ${name} with ${values.sent}${forNow}`;
-        if (lostItems) return `remove ${lostItems.short} from ${name}${forNow}`;
-        return `overwrite ${lines ? `${lines.theirs} of` : "the live"} ${name}${forNow}`;
+        const { changedBy } = dispute.authorship;
+        if (differsOnlyInNotation(dispute.snapshot, dispute.field)) return `the live ${name} stays, in your spelling`;
+        if (values && changedBy === "them") return `the cluster goes back to ${values.sent}${forNow}`;
+        if (values) return `the cluster gets ${values.sent} in place of ${values.live}${forNow}`;
+        if (lostItems) return `the cluster loses ${lostItems.short}${forNow}`;
+        if (changedBy === "me") return `the cluster gets your ${name}${forNow}`;
+        return `the cluster loses ${lines ? `their ${lines.theirs} of` : "its"} ${name}${forNow}`;
       },
     },
     long: {
@@ -78,7 +83,7 @@ const wordsByAction = {
   "keep-mine: replace map": ({ forNow, untilNextWrite }, dispute) => {
     const keys = nameStayingKeys(dispute.snapshot, dispute.field.path);
     return {
-      short: { action: (name) => `replace the whole ${name}${forNow}` },
+      short: { action: (name) => `the cluster loses its whole ${name}${forNow}` },
       long: {
         effect: `Replaces the live map with yours by a command, which also removes ${keys}${untilNextWrite}`,
         advice: () => `To ${describePurposeOfForce(dispute)}, also remove ${keys}, which the apply leaves`,
@@ -86,25 +91,25 @@ const wordsByAction = {
     };
   },
   "keep-mine: already merged": (_, dispute) => ({
-    short: { action: (name) => `apply ${name} once with force` },
+    short: { action: (name) => `force ${name} once; their changes stay` },
     long: {
       effect: `Needs one forced apply, which ${harmlessForceEffects.includesTheirs}`,
       purpose: describePurposeOfForce(dispute),
     },
   }),
   "keep-mine: free": ({ owners }) => ({
-    short: { action: (name) => `make ${name} yours again` },
+    short: { action: (name) => `your ${name} replaces the hotfix` },
     long: {
       effect: `Ends the ownership of ${owners}, by a command`,
       advice: () => "End that ownership before you apply",
     },
   }),
   "keep-mine: former name": (_, dispute) => ({
-    short: { action: () => "apply under the former manager name" },
+    short: { action: () => "replace the live value, under the former manager name" },
     long: { effect: "Applies your value under the former manager name", purpose: describePurposeOfForce(dispute) },
   }),
   "keep-mine: remove from cluster": ({ fields }, dispute, { writes: [write] = [] }) => ({
-    short: { action: (name) => `remove ${name} from the cluster` },
+    short: { action: (name) => `the cluster loses ${name}` },
     long: {
       effect: `Removes ${fields} from the cluster`,
       purpose: describePurposeOfForce(dispute),
@@ -112,7 +117,7 @@ const wordsByAction = {
     },
   }),
   "keep-mine: exchange": (_, { kind }) => ({
-    short: { action: (name) => `make way for ${name}` },
+    short: { action: (name) => `the cluster loses the field that excludes ${name}` },
     long: {
       effect: "Replaces the live field that excludes yours, by a command",
       advice: () =>
@@ -122,7 +127,7 @@ const wordsByAction = {
     },
   }),
   "keep-mine: server-side": (_, { snapshot, field }) => ({
-    short: { action: () => "apply server-side" },
+    short: { action: () => "apply server-side, and the item stays" },
     long: {
       effect: "Keeps the item, by a server-side apply",
       advice: (option) =>
@@ -132,7 +137,7 @@ const wordsByAction = {
     },
   }),
   "keep-mine: restore key": (_, dispute) => ({
-    short: { action: (name) => `set ${name} in the cluster` },
+    short: { action: (name) => `your ${name} replaces the live item` },
     long: {
       effect: "Changes it in the cluster, by a command",
       purpose: describePurposeOfForce(dispute),
@@ -140,7 +145,7 @@ const wordsByAction = {
     },
   }),
   "keep-mine: new key": ({ owners }) => ({
-    short: { action: (name) => `apply ${name} as written` },
+    short: { action: (name) => `the cluster loses the old item of ${name}` },
     long: { effect: `Deletes the old item, with the changes by ${owners}` },
   }),
 
@@ -177,7 +182,7 @@ const wordsByAction = {
     },
   }),
   "take-theirs: post-renderer": () => ({
-    short: { action: () => "pass the post-renderer" },
+    short: { action: () => "pass the post-renderer, and the live value stays" },
     long: {
       effect: "Applies the patch that keeps it",
       advice: (option) => `A patch keeps the live value. Pass ${option}`,
@@ -244,8 +249,8 @@ const wordsByAction = {
   }),
   "leave: ignore rule": (words, dispute) => ({
     short: {
-      action: (name) => `ignore ${name}`,
-      actionDroppingEdit: (name) => `drop your edit, ignore ${name}`,
+      action: (name) => `ignore ${name}; the live value stays`,
+      actionDroppingEdit: (name) => `drop your edit, ignore ${name}; the live value stays`,
     },
     long: {
       effect: `Adds an ignore rule, which leaves it ${nameKeeper(words, dispute)}`,
@@ -257,8 +262,8 @@ const wordsByAction = {
     const cost = ignoresEdits ? `, so ${ignoredLaterEditWords}` : "";
     return {
       short: {
-        action: (name) => (ignoresEdits ? `stop updating ${name}` : `look up ${name}`),
-        actionDroppingEdit: (name) => `drop your edits of ${name}`,
+        action: (name) => `${ignoresEdits ? "stop updating" : "look up"} ${name}; the live value stays`,
+        actionDroppingEdit: (name) => `drop your edits of ${name}; the live value stays`,
       },
       long: {
         effect: `Your template reads it from the cluster, and leaves it ${nameKeeper(words, dispute)}${cost}`,
@@ -269,7 +274,7 @@ const wordsByAction = {
     };
   },
   "leave: install only": (words, dispute) => ({
-    short: { action: (name) => `set ${name} on install only` },
+    short: { action: (name) => `set ${name} on install only; the live value stays` },
     long: {
       effect: `Your template sets it on install only, and then leaves it ${nameKeeper(words, dispute)}`,
       purpose: describePurposeOfLeaving(words, dispute),
@@ -282,12 +287,12 @@ const wordsByAction = {
     const result = `${policy?.tool} creates the ${object.kind} and never updates it`;
     const instruction = `annotate it with "${key}: ${value}", so that ${result}`;
     return {
-      short: { action: () => `only create the ${object.kind}` },
+      short: { action: () => `only create the ${object.kind}; the live one stays` },
       long: { effect: result, purpose: describePurposeOfLeaving(words, dispute), instruction, edit: () => instruction },
     };
   },
   "leave: whole object": (words, dispute) => ({
-    short: { action: () => `switch the ${dispute.snapshot.object.kind} off` },
+    short: { action: () => `switch the ${dispute.snapshot.object.kind} off; the live one stays` },
     long: {
       effect: `Takes the whole object out of the release, and leaves it ${nameKeeper(words, dispute)}`,
       purpose: describePurposeOfLeaving(words, dispute),
@@ -295,7 +300,7 @@ const wordsByAction = {
     },
   }),
   "leave: keep in cluster": ({ fields }, dispute, { liveChange }) => ({
-    short: { action: (name) => `keep ${name} out of the file` },
+    short: { action: (name) => `${name} stays in the cluster, and out of the file` },
     long: {
       effect: liveChange
         ? `Keeps ${fields} in the cluster, by a command`
@@ -308,7 +313,8 @@ const wordsByAction = {
     const handOver = `all fields of ${managers ?? "this file's old entry"} yours`;
     return {
       short: {
-        action: () => (managers === undefined ? "merge this file's old entry" : "all its fields"),
+        action: () =>
+          `${managers === undefined ? "merge this file's old entry" : "all its fields"}, and the cluster ${kind === "conflict" ? `gets your ${values?.sent ?? "value"}` : `loses ${fields}`}`,
       },
       long: {
         effect:

@@ -2,7 +2,7 @@
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { type FieldOffers, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
+import { type FieldOffers, type Intent, labelIntent, type Offer, orderIntents } from "../../../shared/intents.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
 import { describeReversion } from "../../../shared/ownership/wording/reversion.ts";
 import { capitalize, formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
@@ -10,12 +10,13 @@ import { findAdoption } from "./adoption.ts";
 import { dropsOwnEdit } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
 import { droppedEditWords, getIntentWords } from "./intentWords.ts";
+import { findLiveOutcome } from "./liveOutcome.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { explainRemovalObstacle, listProposals } from "./proposals.ts";
 import { findReasonToAsk } from "./reasonToAsk.ts";
-import { findHarmlessForce, orderIntents } from "./recommendation.ts";
+import { findHarmlessForce } from "./recommendation.ts";
 import { concernsRemoval, findCostOfProposal, isRemoval, noRemovalCost } from "./removal.ts";
-import { composeRemovalTitle, fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
+import { composeRemovalTitle, fitFieldIntoTitle } from "./titles.ts";
 
 /** A lens has about 70 characters, for the managers and three offers. */
 const maxNameLength = 24;
@@ -47,8 +48,8 @@ export function describeContestedField(
   { failures, written, isEditedInPlace = dispute.snapshot.rendered === undefined }: TrialFacts,
 ): FieldOffers | undefined {
   if (isSimulated(dispute.snapshot.live)) return undefined;
-  const offers = [...new Set([recommended, ...orderIntents(dispute)])].flatMap((intent) => {
-    if (intent === undefined || failures?.has(intent)) return [];
+  const offers = orderIntents(recommended).flatMap((intent) => {
+    if (failures?.has(intent)) return [];
     const proposal = written?.get(intent) ?? listProposals(dispute, intent)[0];
     return proposal === undefined ? [] : toOffer(dispute, proposal, intent === recommended, isEditedInPlace);
   });
@@ -77,9 +78,10 @@ function toOffer(dispute: Dispute, proposal: Proposal, isRecommended: boolean, i
   const cost = isRemoval(proposal) ? findCostOfProposal(dispute, proposal) : noRemovalCost;
   const { lack } = cost;
   const keeper = isRecommended || lack === undefined ? (words.managers ?? "them") : undefined;
+  const outcome = findLiveOutcome(dispute, proposal);
   const title =
     describeAction === undefined
-      ? composeRemovalTitle(proposal.removedPath ?? dispute.field.path, { keeper, cost, dropsEdit })
+      ? composeRemovalTitle(proposal.removedPath ?? dispute.field.path, { keeper, cost, dropsEdit, outcome })
       : composeTitle(dispute, intent, (name) => describeAction(name, isEditedInPlace));
   const effects = [
     long.effect,
@@ -119,13 +121,12 @@ function onlyEditsFiles({ writes, leaving, liveChange, options, resetsOnce }: Pr
   return (writes ?? leaving) !== undefined && (liveChange ?? options ?? resetsOnce) === undefined;
 }
 
-/** Builds a title that fits a menu. `describeAction` is called with ever shorter names of the field. */
+/** `describeAction` is called with the name of the field. */
 function composeTitle(dispute: Dispute, intent: Intent, describeAction: (name: string) => string): string {
   const { kind, field, leftovers } = dispute;
   const { managers } = getDisputeWords(dispute);
   const label = labelIntent(intent);
-  if (intent === "take-over" && managers !== undefined)
-    return fitTextIntoTitle(managers, (names) => `${label} from ${names}: ${describeAction("")}`);
+  if (intent === "take-over" && managers !== undefined) return `${label} from ${managers}: ${describeAction("")}`;
   const compose = (name: string): string => `${label}: ${describeAction(name)}`;
   if (kind === "extra" && leftovers.length > 1) return compose(formatCount(leftovers.length, "field"));
   const removesLeftover = kind === "excluded" && listProposals(dispute, intent)[0]?.liveChange?.kind !== "exchange";

@@ -63,6 +63,7 @@ import { concernsRemoval } from "./removal.ts";
 import { keepPolicyInstruction, listFellowPlaceholders, needsSecretKeyInFile } from "./secretPlaceholders.ts";
 import { explainSharedRemoval, listAnchorPartners } from "./sharedTexts.ts";
 import { withApplyOptions } from "./steps.ts";
+import { adviseOnUndoneRestart } from "./undoneRestart.ts";
 import { withoutDefaults } from "./withoutDefaults.ts";
 
 /** The proposals for one intent, best first. Memoized. */
@@ -445,6 +446,7 @@ function proposeTakeOver({ snapshot, kind, field, habit }: Dispute): readonly St
 function proposeAddingExtraFields(dispute: Dispute): readonly Steps[] {
   const { snapshot, leftovers } = dispute;
   if (leftovers.some(({ path }) => isInjectedCertificate(snapshot, path))) return [];
+  if (adviseOnUndoneRestart(dispute) !== undefined) return [];
   const replacements = proposeReplacement(dispute).filter(({ writes = [] }) =>
     leftovers.every(({ path }) => writes.some((write) => isAtOrBelow(path, write.path))),
   );

@@ -65,15 +65,17 @@ export {
   mayBeControllersField,
   needsIgnoreRule,
 } from "./leaveField.ts";
+export { describeRemovalOutcome, findLiveOutcome, type LiveOutcome } from "./liveOutcome.ts";
 export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, DisputeChoice, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { simulateOnObject } from "./objectTrial.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { explainRefusedProposal, explainUnkeptExclusion, listProposals } from "./proposals.ts";
 export { findReasonToAsk } from "./reasonToAsk.ts";
-export { findHarmlessForce, orderIntents } from "./recommendation.ts";
+export { findHarmlessForce } from "./recommendation.ts";
 export { judgeRemoval } from "./removability.ts";
 export { findCostOfProposal, findRemovalCost, isRemoval, type RemovalCost } from "./removal.ts";
+export { listRestoringOperations, planRestoration } from "./restoration.ts";
 export { explainUneditableText } from "./sharedTexts.ts";
 export { causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
@@ -96,6 +98,7 @@ export {
   maxTitleLength,
 } from "./titles.ts";
 export { chooseForUnowned, startsTickedInReview } from "./unasked.ts";
+export { adviseOnUndoneRestart } from "./undoneRestart.ts";
 export { mayWidenAccess } from "./widerAccess.ts";
 export {
   buildLiveValueEdits,

@@ -34,7 +34,7 @@ interface IntentChoice {
 }
 
 /** The removal of a field that other managers own. */
-export interface FieldRemoval {
+export interface UnownedRemoval {
   readonly snapshot: Snapshot;
   readonly field: FieldToLeave;
   /** The disputes at or inside the field. Removing it amounts to `leave` for each. */
@@ -56,7 +56,7 @@ export interface OwnContent {
 const widerAccessReason = "more access may be allowed";
 
 /** Why only the user may make the choice, phrased to follow the field's name. Undefined if `consent` covers it. */
-export function findReasonToAsk(choice: IntentChoice | FieldRemoval, consent: Consent): string | undefined {
+export function findReasonToAsk(choice: IntentChoice | UnownedRemoval, consent: Consent): string | undefined {
   return "dispute" in choice ? judgeIntent(choice, consent) : judgeFieldRemoval(choice, consent);
 }
 
@@ -95,7 +95,7 @@ function explainUnfollowedRecommendation(dispute: Dispute, intent: Intent): stri
     : undefined;
 }
 
-function judgeFieldRemoval(removal: FieldRemoval, consent: Consent): string | undefined {
+function judgeFieldRemoval(removal: UnownedRemoval, consent: Consent): string | undefined {
   const { snapshot, field, disputes, ownContent, loss } = removal;
   // The light bulb offers a removal that loses the value only with a command or another edit, which it then shows.
   const isLossAccepted = consent === "click" || (loss?.isPrevented === true && isControllersField(snapshot, field));

@@ -1,5 +1,5 @@
 /**
- * Orders a dispute's resolutions by who changed the field and by the other manager's habit.
+ * Recommends one of a dispute's resolutions by who changed the field and by the other manager's habit.
  * Invariants: nothing is recommended unless the evidence decides. No recommendation loses an edit of the user's,
  * overwrites a Secret's value, deletes a claim or may widen access.
  */
@@ -236,32 +236,6 @@ function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
   if (habit === "unknown") return kind === "conflict" && onlyAdds ? ["take-theirs"] : [];
   // A copy of a value that a program keeps changing would not last.
   return habit === "rewrites" && !onlyAdds ? ["leave"] : [];
-}
-
-/**
- * The intents in the order in which the advice and the menus list them. Those that delete claims, or overwrite a value
- * that may have no other copy, come last.
- */
-export function orderIntents(dispute: Dispute): readonly Intent[] {
-  const intents = orderIntentsByHabit(dispute);
-  if (dispute.kind === "extra" || describeForceDamage(dispute.snapshot, dispute.field) === undefined) return intents;
-  const isDamaging = (intent: Intent): boolean => doesDamage(dispute, intent);
-  return [...intents.filter((intent) => !isDamaging(intent)), ...intents.filter(isDamaging)];
-}
-
-function orderIntentsByHabit(dispute: Dispute): readonly Intent[] {
-  const { kind, authorship, habit, leftovers } = dispute;
-  // The apply would delete a value that may have no other copy, so `keep-mine` comes last.
-  if (leftovers[0]?.fate === "dropped")
-    return habit === "hand" ? ["take-theirs", "leave", "keep-mine"] : ["leave", "take-theirs", "keep-mine"];
-  if (kind === "extra")
-    return habit === "hand"
-      ? ["take-theirs", "keep-mine", "leave"]
-      : ["take-over", "keep-mine", "take-theirs", "leave"];
-  if (habit === "former") return ["take-over", "keep-mine", "merge", "take-theirs", "leave"];
-  if (habit === "rewrites") return ["merge", "leave", "take-theirs", "keep-mine"];
-  if (authorship.hasOwnEdit || habit === "hand") return ["merge", "keep-mine", "take-theirs", "leave"];
-  return ["merge", "take-theirs", "leave", "keep-mine"];
 }
 
 function holdsOwnItems({ snapshot, field }: Dispute): boolean {

@@ -1,6 +1,6 @@
 /**
  * The one answer to whether a field can be taken out of the files: they must still create the object, and the live
- * value must stay. The offers, the list of unowned fields and the edits of a rendered unit all ask `judgeRemovals`.
+ * value must stay. The offers, the list of unowned fields and the edits of a rendered unit all ask `judgeJointRemoval`.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -61,11 +61,11 @@ interface LiveLoss {
 }
 
 export function judgeRemoval(snapshot: Snapshot, field: FieldToLeave): Removability {
-  return judgeRemovals(snapshot, [field])[0] ?? {};
+  return judgeJointRemoval(snapshot, [field])[0] ?? {};
 }
 
 /** Judges fields of one object that are removed together. The result is in their order. */
-export function judgeRemovals(snapshot: Snapshot, fields: readonly FieldToRemove[]): readonly Removability[] {
+export function judgeJointRemoval(snapshot: Snapshot, fields: readonly FieldToRemove[]): readonly Removability[] {
   const needs = findNeeds(snapshot, fields);
   const findLoss = createLossFinder(
     snapshot,

@@ -15,6 +15,7 @@ import {
   shortenFieldPath,
 } from "../../../shared/ownership/wording/words.ts";
 import { truncate } from "../../../shared/util/text.ts";
+import { describeRemovalOutcome, type LiveOutcome } from "./liveOutcome.ts";
 import type { RemovalCost } from "./removal.ts";
 
 export const maxTitleLength = 60;
@@ -38,24 +39,24 @@ export function fitFieldIntoTitle(
   return composeTitle(fitFieldName(path, maxTitleLength - composeTitle("").length));
 }
 
-const maxOwnerLength = 24;
-
 export interface RemovalTitleFacts {
   /** The managers that look after the field from then on, if that is all there is to say. */
   readonly keeper: string | undefined;
   readonly cost: RemovalCost;
   readonly dropsEdit: boolean;
+  readonly outcome: LiveOutcome;
 }
 
-/** Builds the title of a field's removal, which says what is lost, or else who keeps the field. */
-export function composeRemovalTitle(path: FieldPath, { keeper, cost, dropsEdit }: RemovalTitleFacts): string {
-  const lead = ": leave it to ";
-  // The field's name matters more than its owner's, which the squiggle has.
-  const room = Math.min(maxOwnerLength, maxTitleLength - `${removalLabel} ${formatFieldName(path)}${lead}`.length);
-  let ending = lead + (keeper !== undefined && keeper.length <= room ? keeper : "its owner");
-  if (dropsEdit) ending = cost.ownItems === undefined ? ": drop your edit" : ` and your edit (${cost.lack})`;
-  else if (keeper === undefined && cost.lack !== undefined) ending = ` (${cost.lack})`;
-  return fitFieldIntoTitle(path, (name) => `${removalLabel} ${name}${ending}`);
+/** A longer path is named by its end, so that a menu still shows what becomes of the value. */
+const maxRemovedNameLength = 32;
+
+/** Builds the title of a field's removal: what becomes of the live value, and who keeps it or what a new cluster lacks. */
+export function composeRemovalTitle(path: FieldPath, { keeper, cost, dropsEdit, outcome }: RemovalTitleFacts): string {
+  const result =
+    keeper === undefined || dropsEdit
+      ? describeRemovalOutcome(outcome, cost.lack)
+      : `${describeRemovalOutcome(outcome, undefined)}, left to ${keeper}`;
+  return `${removalLabel} ${fitFieldName(path, maxRemovedNameLength)}${dropsEdit ? " and your edit" : ""}: ${result}`;
 }
 
 /** The longest suffix of a field's name that fits, or else its last step. */

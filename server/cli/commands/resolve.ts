@@ -4,7 +4,7 @@
  * Invariant: nothing is written unless a fresh read of the files and the live objects gives the result that was shown.
  */
 
-import { type Intent, intents } from "../../../shared/intents.ts";
+import { type Intent, removalChoice } from "../../../shared/intents.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { isAddress } from "../../../shared/util/address.ts";
 import { formatList } from "../../../shared/util/text.ts";
@@ -26,9 +26,11 @@ import { chooseLayout } from "../plan/layout.ts";
 import { isCausedByAdoption, printAdoptionSteps } from "../reports/adoptedReleases.ts";
 import type { ChoiceArgument, DisputedField } from "../resolve/choices.ts";
 import {
-  findChosenIntent,
+  choiceNames,
+  findChoice,
   hasChoice,
   identifyField,
+  nameChoice,
   namesField,
   namesManager,
   parseChoice,
@@ -69,7 +71,7 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
     "Also decide two fields, and write": "-f deploy/ --yes --choose image=keep-mine --choose replicas=leave --write",
   },
   notes: [
-    `Choices: ${intents.join(", ")}.`,
+    `Choices: ${choiceNames.join(", ")} (leave, where that takes the field out of the files).`,
     "Exit codes: 0 resolved, 1 a field is open or not checked, or the apply still fails, 2 bad usage or input,",
     "3 no answer or no permission, 74 nothing was written: something has changed since it was read, or a write failed.",
   ].join("\n"),
@@ -115,7 +117,7 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
   const ask = output === "text" && !takesRecommendations && !inputs.includes("-") ? environment.ask : undefined;
   let answers: ReadonlyMap<string, Intent> = new Map();
   const choose: ResolutionRequest["choose"] = (finding) =>
-    findChosenIntent(choices, finding) ??
+    findChoice(choices, finding)?.intent ??
     answers.get(identifyField(finding)) ??
     managerChoices.findLast((choice) => namesManager(choice, finding))?.intent ??
     (takesRecommendations ? "recommended" : undefined);
@@ -229,12 +231,15 @@ function findChoiceProblem(
   if (unmatched !== undefined)
     return `no conflicting field is named ${unmatched.text}: run resolve without --choose to list them`;
   for (const { finding, dispute } of fields) {
-    const intent = findChosenIntent(choices, finding);
-    if (intent === undefined || dispute.chosen === intent) continue;
+    const choice = findChoice(choices, finding);
+    const { intent, wantsRemoval } = choice ?? managerChoices.findLast((other) => namesManager(other, finding)) ?? {};
+    const made = dispute.resolutions.find((resolution) => resolution.intent === dispute.chosen);
+    const leavesOtherwise = wantsRemoval && made?.intent === "leave" && !made.isRemoval;
+    if (intent === undefined || !(leavesOtherwise || (choice !== undefined && dispute.chosen !== intent))) continue;
     const reason = dispute.failures.get(intent);
-    const offered = dispute.resolutions.map((resolution) => resolution.intent);
+    const offered = dispute.resolutions.map(nameChoice);
     const alternatives = offered.length === 0 ? "" : `. Choose one of ${offered.join(", ")}`;
-    return `${intent} is not possible for ${dispute.subject} of ${formatObjectKey(finding.object)}${reason ? `: ${reason}` : ""}${alternatives}`;
+    return `${wantsRemoval ? removalChoice : intent} is not possible for ${dispute.subject} of ${formatObjectKey(finding.object)}${reason ? `: ${reason}` : ""}${alternatives}`;
   }
   return undefined;
 }

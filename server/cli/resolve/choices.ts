@@ -1,12 +1,12 @@
 /** Names the disputed fields of a run, and matches `--choose` and `--choose-all` against them. */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { type Intent, intents } from "../../../shared/intents.ts";
+import { type Intent, intents, removalChoice } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { isPathNamed } from "../../checks/fixes/public.ts";
 import { findOpenConflict } from "../../checks/rules/public.ts";
-import type { DisputeReport, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
+import type { DisputeReport, ObjectFinding, Plan, PlanFinding, Resolution } from "../../unit/types/public.ts";
 import { requireChoice, UsageError } from "../flags/flags.ts";
 
 type NamedFinding = Pick<Finding, "path" | "fields"> & { readonly object: ObjectKey };
@@ -60,10 +60,19 @@ export interface ChoiceArgument {
   /** A field path, which `KIND/NAME:` may precede. For `--choose-all`, a field manager's name. */
   readonly text: string;
   readonly intent: Intent;
+  /** Set if it was written as `remove`, which no other way to leave the field satisfies. */
+  readonly wantsRemoval: boolean;
+}
+
+export const choiceNames: readonly (Intent | typeof removalChoice)[] = [...intents, removalChoice];
+
+/** The name under which a menu lists a resolution, and `--choose` takes it. */
+export function nameChoice({ intent, isRemoval }: Resolution): string {
+  return isRemoval ? removalChoice : intent;
 }
 
 const formsByFlag = {
-  choose: "PATH=CHOICE, such as replicas=leave",
+  choose: "PATH=CHOICE, such as replicas=remove",
   "choose-all": "MANAGER=CHOICE, such as kubectl-edit=take-theirs",
 } as const;
 
@@ -71,10 +80,9 @@ const formsByFlag = {
 export function parseChoice(argument: string, flag: keyof typeof formsByFlag): ChoiceArgument {
   const separator = argument.lastIndexOf("=");
   if (separator < 1) throw new UsageError(`invalid value "${argument}" for --${flag}: write ${formsByFlag[flag]}`);
-  return {
-    text: argument.slice(0, separator),
-    intent: requireChoice(`the choice of --${flag}`, argument.slice(separator + 1), intents),
-  };
+  const name = requireChoice(`the choice of --${flag}`, argument.slice(separator + 1), choiceNames);
+  const wantsRemoval = name === removalChoice;
+  return { text: argument.slice(0, separator), intent: wantsRemoval ? "leave" : name, wantsRemoval };
 }
 
 /**
@@ -90,8 +98,8 @@ export function namesField({ text }: Pick<ChoiceArgument, "text">, finding: Name
 }
 
 /** The last choice that names the field wins. */
-export function findChosenIntent(choices: readonly ChoiceArgument[], finding: NamedFinding): Intent | undefined {
-  return choices.findLast((choice) => namesField(choice, finding))?.intent;
+export function findChoice(choices: readonly ChoiceArgument[], finding: NamedFinding): ChoiceArgument | undefined {
+  return choices.findLast((choice) => namesField(choice, finding));
 }
 
 export function namesManager({ text }: Pick<ChoiceArgument, "text">, { managers }: Pick<Finding, "managers">): boolean {

@@ -9,7 +9,7 @@ import { maxListedFields } from "../reports/findingText.ts";
 import { formatDiffLines } from "../terminal/diffLines.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
-import type { ResolveTextOptions } from "./resolutionText.ts";
+import { describeRestoration, type ResolveTextOptions } from "./resolutionText.ts";
 
 const indent = "      ";
 const pinningRemark = "its patch overrides the chart and your values from now on";
@@ -19,12 +19,16 @@ export function describeChosenFields(
   fields: readonly DisputedField[],
   { useColor, isVerbose }: ResolveTextOptions,
 ): readonly string[] {
-  const choices = fields.flatMap(({ finding, dispute }) => {
+  const choices = fields.flatMap((field) => {
+    const { finding, dispute } = field;
     const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
     if (resolution === undefined) return [];
     const { intent, pinsValue, sharedFileCaveat = [] } = resolution;
     const caveats = [pinsValue ? pinningRemark : [], sharedFileCaveat, describeCaveats(resolution)].flat();
-    const caveatLines = caveats.map((caveat) => sanitizeLine(indent + caveat));
+    const caveatLines = [
+      ...caveats.map((caveat) => sanitizeLine(indent + caveat)),
+      ...describeRestoration(field).map((line) => indent + line.slice(2)),
+    ];
     const objectName = formatObjectKey(finding.object);
     const label = labelChoice(resolution) + mentionNewCluster(resolution);
     return { objectName, fieldName: dispute.subject, diff: finding.diff, intent, label, caveatLines };

@@ -184,6 +184,7 @@ export function buildResultJson(
       evidence: dispute.evidence,
       hunks: dispute.hunks.map(toJsonHunk),
       chosen: dispute.chosen ?? null,
+      ...(dispute.restoration && { restoringCommand: dispute.restoration.line }),
       resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)),
     })),
     ...toJsonPreview(preview, getFileName),

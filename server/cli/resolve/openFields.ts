@@ -11,10 +11,11 @@ import type { Resolution } from "../../unit/types/public.ts";
 import { formatProse } from "../plan/layout.ts";
 import { maxListedFields } from "../reports/findingText.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
-import { type DisputedField, groupCoupledFields, hasChoice, namesField } from "./choices.ts";
+import { type DisputedField, groupCoupledFields, hasChoice, nameChoice, namesField } from "./choices.ts";
 import {
   describeDisputedField,
   describeResolution,
+  describeRestoration,
   formatFieldHeading,
   type ResolveTextOptions,
 } from "./resolutionText.ts";
@@ -62,7 +63,7 @@ function describeOpenField(
 ): readonly string[] {
   const { fight } = field.dispute;
   if (fight !== undefined && !options.isVerbose)
-    return [...formatFieldHeading(field, options), ...formatProse("  ", fight, options)];
+    return [...formatFieldHeading(field, options), ...formatProse("  ", fight, options), ...describeRestoration(field)];
   const shortName = formatShortFieldPath(field.finding.path);
   const namesOnlyThisField = (text: string): boolean =>
     fields.every((other) => namesField({ text }, other.finding) === (other === field));
@@ -73,7 +74,7 @@ function describeOpenField(
   return [
     ...describeDisputedField(field, partners, options),
     ...field.dispute.resolutions.flatMap((resolution) =>
-      describeResolution(field, resolution, `  [${resolution.intent}] `, options),
+      describeResolution(field, resolution, `  [${nameChoice(resolution)}] `, options),
     ),
     sanitizeLine(hasChoices && flag !== undefined ? `  Choose with ${flag}` : `  help: ${field.finding.advice}`),
   ];
@@ -112,7 +113,7 @@ function summarizeResolution(resolutions: NonEmptyArray<Resolution>, fieldCount:
   const title = titles.size > 1 ? formatList([...labels], 2) : composeResolutionTitle(first);
   const extent = resolutions.length < fieldCount ? ` (possible for ${resolutions.length} of ${fieldCount})` : "";
   return [
-    `  [${first.intent}] ${title}${extent}${first.isRecommended ? " (recommended)" : ""}`,
+    `  [${resolutions.every(({ isRemoval }) => isRemoval) ? nameChoice(first) : first.intent}] ${title}${extent}${first.isRecommended ? " (recommended)" : ""}`,
     ...[...new Set([...harms, ...resolutions.flatMap(describeCaveats)])].map((remark) => `      ${remark}`),
   ];
 }

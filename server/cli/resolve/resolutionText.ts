@@ -53,7 +53,17 @@ export function describeDisputedField(
     ]),
     ...sentences.flatMap((sentence) => formatProse("  ", sentence, options)),
     ...linesToCopy.map(sanitizeLine),
+    ...describeRestoration(field),
   ];
+}
+
+export function describeRestoration({ dispute: { restoration, subject } }: DisputedField): readonly string[] {
+  if (restoration === undefined) return [];
+  const place = restoration.lacksContext ? " against its cluster" : "";
+  return [
+    `  No file can keep the live ${subject}. To restore it, run this${place} after the apply:`,
+    `    ${restoration.line}`,
+  ].map(sanitizeLine);
 }
 
 /** One choice after its `lead`, with what it causes. */

@@ -49,7 +49,13 @@ export function handleCodeActions(context: LspHandlerContext): void {
     return [{ title: `${title}${place} (${formatCount(tickedCount, "field")})`, kind, ...edit }];
   }
 
-  async function findQuickFixes(
+  /** A refusal comes after everything that can be picked. */
+  async function findQuickFixes(...request: Parameters<typeof listQuickFixes>): Promise<CodeAction[]> {
+    const actions = await listQuickFixes(...request);
+    return actions.sort((a, b) => Number(a.disabled !== undefined) - Number(b.disabled !== undefined));
+  }
+
+  async function listQuickFixes(
     session: Session,
     document: TextDocument,
     params: CodeActionParams,

@@ -2,8 +2,10 @@
 
 import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
+import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import { formatOfferTitle, labelIntent, type Offer } from "../../../shared/intents.ts";
 import { selectRequiredCommands } from "../../../shared/ownership/model/finding.ts";
+import { nameFieldBriefly } from "../../../shared/ownership/wording/fieldNames.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeResolutionTitle } from "../../unit/queries/public.ts";
 import type { FileFinding, Resolution } from "../../unit/types/public.ts";
@@ -60,7 +62,7 @@ export async function listOfferActions(
       const resolution = tried?.resolutions.find(({ intent }) => intent === offer.intent);
       const effect = toEffect(finding, offer, resolution);
       if (effect === undefined) continue;
-      const text = offer.title + describePlace(finding, findings);
+      const text = offer.title + describeField(offer, finding, findings) + describePlace(finding, findings);
       const title = clientAbilities.isOwnExtension
         ? formatOfferTitle({ ...offer, title: text })
         : describeEdit(offer, text, resolution);
@@ -80,6 +82,12 @@ export async function listOfferActions(
       actions.push(toRefusedRemoval(finding.path, removalObstacle, describePlace(finding, findings)));
   }
   return { findings, actions };
+}
+
+/** The title of Keep mine names only what is lost, so it gets the field's name if the menu covers several. */
+function describeField({ intent }: Offer, { path }: ContestedFinding, findings: readonly ContestedFinding[]): string {
+  const isAmbiguous = intent === "keep-mine" && findings.some((other) => !equalPaths(other.path, path));
+  return isAmbiguous ? ` (${nameFieldBriefly(path)})` : "";
 }
 
 /** Returns a title suffix that names the unit or object, if the menu covers several. */

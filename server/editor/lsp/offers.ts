@@ -1,7 +1,7 @@
 /** Builds the commands for the resolutions of a contested field, which its lens, its hover and its quick fixes run. */
 
 import type { Command } from "vscode-languageserver";
-import { formatOfferLabel, type Offer, sortOffers } from "../../../shared/intents.ts";
+import { formatOfferLabel, type Offer } from "../../../shared/intents.ts";
 import {
   compareFieldCommand,
   type FieldParams,
@@ -30,7 +30,7 @@ export function toChoiceCommand(uri: string, finding: ContestedFinding, offer: O
 
 /** The choices of a lens or a hover. One without any step is left out, since it would seem to be needed. */
 export function listChoices(finding: ContestedFinding, fields: ContestedFields): readonly Offer[] {
-  return sortOffers(fields.getOffers(finding)).filter(({ isNoOp }) => !isNoOp);
+  return fields.getOffers(finding).filter(({ isNoOp }) => !isNoOp);
 }
 
 export function listChoiceCommands(

@@ -55,7 +55,9 @@ export async function listSingleRemovalActions(
     return clientAbilities.supportsDisabledActions ? [toRefusedRemoval(field.path, field.reason)] : [];
   const { keeper, cost } = field.otherManagers;
   const dropsEdit = offered?.offers.some((offer) => offer.dropsEdit) === true;
-  const title = toSanitizedLine(composeRemovalTitle(field.path, { keeper, cost, dropsEdit }));
+  const title = toSanitizedLine(
+    composeRemovalTitle(field.path, { keeper, cost, dropsEdit, outcome: { kind: "stays", noun: "value" } }),
+  );
   const choices = new Map(removal.fields.map(({ id }) => [id, id === field.id ? removeChoice : keepChoice]));
   const needsReview =
     field.command !== undefined ||

@@ -3,8 +3,6 @@
 import { equalPaths, type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { isMultiLineText } from "../../../shared/hunks/lines.ts";
-import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
-import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
 import { containsMaskToken } from "../../../shared/masking/tokens.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -13,17 +11,14 @@ import { shortenDifferingValues } from "../../../shared/ownership/wording/differ
 import {
   buildPatchCommand,
   composeKubectlCommand,
-  createMergeKeyTests,
   createPatchOperation,
   getCommandContext,
-  type KubectlObjectTarget,
   toKubectlObjectTarget,
 } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import type { ReviewDifference } from "../../../shared/protocol/review.ts";
-import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import { withLiveValue } from "../../checks/resolutions/public.ts";
+import { listRestoringOperations } from "../../checks/resolutions/public.ts";
 import { planFreeing } from "../../checks/rules/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { UnmetChoice } from "../store/chosenValues.ts";
@@ -93,32 +88,11 @@ function composeRestoringLine(unmet: UnmetChoice): string | undefined {
   // Only a patch can test that it has reached the intended object, which a command without a context must.
   if (isScale && value !== undefined && getCommandContext(target.source).context !== undefined)
     return composeKubectlCommand(target, ["scale", `${kind.toLowerCase()}/${name}`, `--replicas=${value}`]);
-  const operations = listRestoringOperations(unmet, target);
+  const object = target.live.object;
+  const source = getUpToDateLiveObject(unmet.reviewed.live);
+  const write = { path, live: value };
+  const operations = listRestoringOperations(object, write, current.kind.type, source, [createVersionTest(object)]);
   return operations && buildPatchCommand(target, "restore the value", operations)?.line;
-}
-
-/** The patch first tests what it replaces, so that a late run fails and overwrites nothing newer. */
-function listRestoringOperations(unmet: UnmetChoice, { live }: KubectlObjectTarget): readonly Value[] | undefined {
-  const { reviewed, current, path, value, liveValue } = unmet;
-  const { type } = current.kind;
-  const existingPath = findExistingPathPrefix(live.object, path, type);
-  const existingKeys = toKeyPath(live.object, existingPath, type) ?? [];
-  const itemTests = createMergeKeyTests(live.object, existingPath, existingKeys);
-  if (liveValue !== undefined)
-    return [
-      ...itemTests,
-      createPatchOperation("test", existingKeys, liveValue),
-      createPatchOperation(value === undefined ? "remove" : "replace", existingKeys, value),
-    ];
-  // A list item that is gone needs its other fields too, and nobody chose those.
-  if (path.slice(existingPath.length, -1).some(({ kind }) => kind !== "field")) return undefined;
-  const restored = withLiveValue(live.object, { path, live: value }, type, getUpToDateLiveObject(reviewed.live));
-  const addedPath = path.slice(0, existingPath.length + 1);
-  const addedKeys = toKeyPath(restored, addedPath, type);
-  if (addedKeys === undefined) return undefined;
-  const absenceTest =
-    addedPath.at(-1)?.kind === "field" ? createPatchOperation("test", addedKeys, null) : createVersionTest(live.object);
-  return [...itemTests, absenceTest, createPatchOperation("add", addedKeys, valueAtKeyPath(restored, addedKeys))];
 }
 
 /** A substitute for testing that a list lacks an item, which JSON Patch cannot do. `generation` ignores the status. */

@@ -13,6 +13,7 @@ import type {
   Adoption,
   Dispute,
   LaterEdit,
+  LiveOutcome,
   NextApply,
   OptionText,
   RemovalCost,
@@ -60,7 +61,7 @@ export interface DisputeReport {
   readonly fingerprint: string;
   /** The places in which the two values differ, with paths that start at the object. Secret values are tokens. */
   readonly hunks: readonly Hunk[];
-  /** The resolutions that passed their simulation, with the recommended one first and a new post-renderer last. */
+  /** The resolutions that passed their simulation, in the order of `orderIntents`. */
   readonly resolutions: readonly Resolution[];
   /** The reason why an intent is missing from `resolutions`, for an intent that failed or a withheld merge. */
   readonly failures: ReadonlyMap<Intent, string>;
@@ -70,6 +71,8 @@ export interface DisputeReport {
   readonly isRecommendationUnasked: boolean;
   /** Set if the only choice undoes a writer that will come back. It is shown in place of a question. */
   readonly fight?: string | undefined;
+  /** Set if no file can keep their change: the command that puts it back after the apply. */
+  readonly restoration?: AdvisedCommand | undefined;
   readonly chosen: Intent | undefined;
 }
 
@@ -78,6 +81,7 @@ export interface Resolution extends Preview {
   /** Both are set if it takes the field out of the files. */
   readonly isRemoval?: true;
   readonly removalCost?: RemovalCost;
+  readonly liveOutcome: LiveOutcome;
   readonly isRecommended: boolean;
   /** Whether the files or the cluster may then allow more than they do now. */
   readonly mayWidenAccess: boolean;

@@ -90,8 +90,8 @@ test("a failure defers other changes and deletions, but not an earlier batch", a
 test("the dry run comes before kubectl's fields are taken over", async () => {
   const { code, findings, report } = await checkFleet("dry-run-before-takeover");
   expect(report.findings[0]?.resolutions).toMatchObject([
-    { intent: "keep-mine", recommended: false, steps: [{ kind: "command" }] },
     { intent: "take-theirs", recommended: false, steps: [{ kind: "edit", edits: [{ newText: "81" }] }] },
+    { intent: "keep-mine", recommended: false, steps: [{ kind: "command" }] },
   ]);
   expect(findings).toEqual([
     expect.stringMatching(/^error invalid-field: .*number of ports\[http\] was changed .* \(live 81, file 80\)/),

@@ -20,7 +20,7 @@ const manifest = printPod("        - name: LOG_LEVEL\n          value: info\n");
 test("a variable goes with its value if another manager keeps it", async () => {
   const live = printPod("        - name: LOG_LEVEL # @ci @tuner .@tuner\n          value: debug # @tuner\n", " # @ci");
   const { run, read } = setUp(manifest, live);
-  expect((await run("resolve")).stdout).toMatch(/Remove \S*LOG_LEVEL\]? .*a new cluster lacks it/);
+  expect((await run("resolve")).stdout).toMatch(/Remove \S*LOG_LEVEL\]?; .*a new cluster lacks it/);
   expect(await run("resolve --choose-all tuner=leave --write")).toMatchObject({ code: 0 });
   expect(read()).not.toContain("LOG_LEVEL");
 });

@@ -21,7 +21,7 @@ test("leaving one of two fields is not blamed for the other's change, although i
     .replaceAll(/# @.*/g, "# @kubectl-client-side-apply=Update");
   const { root } = setUp(written, applied + printRequests(150, " # @sizer=Update"));
   const { stdout } = await cli("resolve -f web.yaml --live live.json", { cwd: root });
-  expect(stdout).toMatch(/\[leave\].*run a command/);
+  expect(stdout).toMatch(/\[remove\].*run a command/);
   expect(stdout).not.toMatch(/^ {6}.*changes /m);
   expect(listRestarting(stdout)).toEqual(["keep-mine", "keep-mine"]);
 });

@@ -92,7 +92,7 @@ test("Argo CD's rule has the destination's namespace if the manifest has none", 
   const files = { "app.yaml": printApplication(), ...inTwoNamespaces, "apps/blue.yaml": printDeployment("web") };
   const { run, read } = setUpRepository(files, argoStates);
   expect(await run("resolve -f app.yaml")).toMatch(
-    new RegExp(String.raw`${leaveToThem}.*ignore rule in app.yaml \(recommended\)`),
+    new RegExp(String.raw`${leaveToThem}.*ignore rule in app.yaml; the live value stays \(recommended\)`),
   );
   await run("resolve -f app.yaml --yes --write");
   expect(parse(read("app.yaml")).spec.ignoreDifferences).toMatchObject([blueTarget]);
@@ -142,7 +142,9 @@ const blueState: LiveState = {
 test("a rule in an ApplicationSet's template spares the Application of another namespace", async () => {
   const set = printApplicationSet("{{color}}", "https://kubernetes.default.svc");
   const { run, read } = setUpRepository({ "set.yaml": set, "apps/web.yaml": printDeployment("web") }, [blueState]);
-  expect(await run("resolve -f set.yaml")).toContain("add an ignore rule in set.yaml (recommended)");
+  expect(await run("resolve -f set.yaml")).toContain(
+    "add an ignore rule in set.yaml; the live value stays (recommended)",
+  );
   await run("resolve -f set.yaml --choose image=leave --write");
   expect(parse(read("set.yaml")).spec.template.spec.ignoreDifferences).toMatchObject([blueTarget]);
 });

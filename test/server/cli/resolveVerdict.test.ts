@@ -84,7 +84,7 @@ describe("exit code 0", () => {
 
   test("is not given if the input ends at the confirmation", async () => {
     const { run, read, text } = setUp(manifest, live);
-    expect((await run("resolve", answering("", "2"))).code).toBe(1);
+    expect((await run("resolve", answering("", "1"))).code).toBe(1);
     expect(read()).toBe(text);
   });
 });
@@ -153,7 +153,7 @@ describe("a field that has left the file, and that a controller has changed", ()
 
   test("has no recommendation if the controller only shares the removed value", async () => {
     const { fields, steps } = await resolve(scaled.replace("replicas: 5", "replicas: 2"), "--yes");
-    expect(fields[0].resolutions[0]).toMatchObject({ intent: "leave", recommended: false, dropsEdit: true });
+    expect(fields[0].resolutions[1]).toMatchObject({ intent: "leave", recommended: false, dropsEdit: true });
     expect(steps).toEqual([]);
   });
 
@@ -179,7 +179,7 @@ describe("a removed value that a controller has changed as a whole field", () =>
 
   test.each([
     ["a=1\\nb=9\\n", ["take-theirs", "keep-mine"]],
-    ["a=8\\nb=9\\n", ["leave", "take-theirs", "keep-mine"]],
+    ["a=8\\nb=9\\n", ["take-theirs", "leave", "keep-mine"]],
   ])("can be left only if no line of the user's stays: %s", async (text, intents) => {
     const applied = { data: { mode: "plain", conf: "a=1\nb=2\n" } };
     const liveText = `data:\n  mode: plain # @kubectl-client-side-apply=Update\n  conf: "${text}" # @web-operator=Update\n`;
@@ -203,7 +203,7 @@ describe("a removed value that a controller has changed as a whole field", () =>
 
   test.each([
     ["{pool: main, zone: east}", ["take-theirs", "keep-mine"]],
-    ["{pool: spot, zone: east}", ["leave", "take-theirs", "keep-mine"]],
+    ["{pool: spot, zone: east}", ["take-theirs", "leave", "keep-mine"]],
   ])("can be left only if no key of the user's stays: %s", async (selector, intents) => {
     const applied = { spec: { selector: { pool: "main" } } };
     const ports = "kind: Service\nspec:\n  ports: [{port: 80}]\n";
@@ -243,7 +243,7 @@ describe("a port that the user has renumbered", () => {
     const { root } = setUp(printService(91), printLiveService(104));
     const { fields } = JSON.parse((await cli(`resolve -o json ${inputs}`, { cwd: root })).stdout);
     expect(fields).toMatchObject([
-      { resolutions: [{ intent: "keep-mine" }, { intent: "take-theirs", dropsEdit: true }] },
+      { resolutions: [{ intent: "take-theirs", dropsEdit: true }, { intent: "keep-mine" }] },
     ]);
   });
 
@@ -319,7 +319,7 @@ describe("a field that another writer has replaced", () => {
   test("cannot be left to them while the file has the settings that their value excludes", async () => {
     const { fields, problem } = await setUp(rolling, recreating).runJson("resolve");
     expect(problem).toBeUndefined();
-    expect(fields[0].resolutions.map(({ intent }: { intent: string }) => intent)).toEqual(["keep-mine", "take-theirs"]);
+    expect(fields[0].resolutions.map(({ intent }: { intent: string }) => intent)).toEqual(["take-theirs", "keep-mine"]);
   });
 
   test("fails check if the file has only those settings", async () => {
@@ -412,8 +412,8 @@ describe("what a choice costs", () => {
     test("is named by each choice that drops it", async () => {
       const { fields } = JSON.parse((await run("resolve -o json")).stdout);
       expect(fields[0].resolutions).toMatchObject([
-        { intent: "leave", dropsEdit: true },
         { intent: "take-theirs", dropsEdit: true },
+        { intent: "leave", dropsEdit: true },
         { intent: "keep-mine", dropsEdit: false },
       ]);
       expect((await run("resolve")).stdout).toMatch(/\[leave\].*\n +drops your edit/);

@@ -67,7 +67,7 @@ test("a finalizer on another file's object shows what the manager is, in either 
     [held, settings],
   ]) {
     const output = await run("resolve", manifests, [liveSettings, liveHeld]);
-    expect(output).toContain("[leave]");
+    expect(output).toContain("[remove]");
     expect(output).not.toContain(roleHint);
   }
 });

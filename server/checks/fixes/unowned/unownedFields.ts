@@ -1,5 +1,5 @@
 /**
- * Lists the fields of "Remove Fields I Don't Own", with the effect of removing each. `judgeRemovals` says which of them
+ * Lists the fields of "Remove Fields I Don't Own", with the effect of removing each. `judgeJointRemoval` says which of them
  * can be removed, and `findReasonToAsk` which are preselected (ticked).
  *
  * Invariants: without the ticked fields, the manifest still creates the object. Applying that manifest leaves the live
@@ -21,8 +21,8 @@ import {
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { findResetPrevention } from "../../resolutions/leaveField.ts";
-import { type Consent, type FieldRemoval, findReasonToAsk } from "../../resolutions/reasonToAsk.ts";
-import { judgeRemovals, type Removability } from "../../resolutions/removability.ts";
+import { type Consent, findReasonToAsk, type UnownedRemoval } from "../../resolutions/reasonToAsk.ts";
+import { judgeJointRemoval, type Removability } from "../../resolutions/removability.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
 import { findUnownedFieldCandidates, type UnownedFieldCandidate } from "./candidates.ts";
 import { explainNeededClaimStatus, listClaimStatusPaths } from "./claimStatuses.ts";
@@ -78,7 +78,7 @@ function judgeCandidates(snapshot: Snapshot): readonly UnownedField[] {
   const candidates = findUnownedFieldCandidates(snapshot);
   if (candidates.length === 0) return [];
   const removals = candidates.map(
-    (candidate): FieldRemoval => ({
+    (candidate): UnownedRemoval => ({
       snapshot,
       field: { path: candidate.path, managers: candidate.owners },
       disputes: listDisputesIn(snapshot, candidate),
@@ -87,7 +87,7 @@ function judgeCandidates(snapshot: Snapshot): readonly UnownedField[] {
       loss: undefined,
     }),
   );
-  const removabilities = judgeRemovals(
+  const removabilities = judgeJointRemoval(
     snapshot,
     removals.map((removal) => ({
       ...removal.field,
@@ -112,7 +112,7 @@ function judgeCandidates(snapshot: Snapshot): readonly UnownedField[] {
 
 function toUnownedField(
   candidate: UnownedFieldCandidate,
-  removal: FieldRemoval,
+  removal: UnownedRemoval,
   { need, loss: predictedLoss, variable }: Removability,
 ): Omit<UnownedField, "lack"> {
   const { snapshot, disputes } = removal;

@@ -3,6 +3,7 @@
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { isAddress } from "../../../../shared/util/address.ts";
 import { capitalize } from "../../../../shared/util/text.ts";
+import { adviseOnUndoneRestart } from "../../../checks/resolutions/public.ts";
 import { nameGuide } from "../../../checks/rules/public.ts";
 import type { UnitDispute } from "../../edits/unitObjects.ts";
 import type { Resolution } from "../../types/resolutions.ts";
@@ -12,12 +13,15 @@ const addressGuide = nameGuide("field-keeps-changing", "a-vendors-manifest-at-an
 /** Phrased to end a sentence. */
 export const addressObstacle: string = `the file is at an address, and cannot be edited. ${addressGuide}`;
 
-/** Undefined unless the only choice is to undo a writer that will come back. */
+/** Undefined unless the only choice is to undo a writer that will come back, or a restart. */
 export function describeFight(
   { dispute, finding }: UnitDispute,
   resolutions: readonly Resolution[],
 ): string | undefined {
   const { snapshot, field, habit } = dispute;
+  const restartAdvice = adviseOnUndoneRestart(dispute);
+  if (restartAdvice !== undefined)
+    return `No edit of your files ends this. ${restartAdvice}. ${nameGuide("field-keeps-changing")}`;
   const [only, other] = resolutions;
   if (habit !== "rewrites" || only?.intent !== "keep-mine" || other !== undefined) return undefined;
   if (only.isRecommended || only.files.length + only.commands.length > 0) return undefined;

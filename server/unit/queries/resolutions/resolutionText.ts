@@ -8,6 +8,7 @@ import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { capitalize } from "../../../../shared/util/text.ts";
 import {
   describeOptionStep,
+  describeRemovalOutcome,
   droppedEditWords,
   ignoredLaterEditWords,
   type LaterEdit,
@@ -18,17 +19,27 @@ import { hiddenValueWarning } from "../../hiding/choices.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution } from "../../types/resolutions.ts";
 
-/** Such as "Keep mine: apply once with --force-conflicts". */
+/** Such as "Keep mine: apply once with --force-conflicts; the live value is lost". */
 export function composeResolutionTitle(resolution: Resolution): string {
   const { intent, isRemoval, editTexts, commands, options } = resolution;
   const steps = [
-    ...editTexts.map((text, index) => (index === 0 ? text + mentionNewCluster(resolution) : text)),
+    ...editTexts,
     ...selectRequiredCommands(commands).map(({ purpose }) => `run a command to ${purpose}`),
     ...options.map(describeOptionStep),
   ];
-  const text = steps.join(", then ") || "apply as it is";
+  const text = (steps.join(", then ") || "apply as it is") + describeOutcome(resolution);
   // The edit of a removal starts with its label.
   return isRemoval ? capitalize(text) : `${labelIntent(intent)}: ${text}`;
+}
+
+/** It has no value, since the rows above a title show those. Take theirs and Merge name the live value in their steps. */
+function describeOutcome({ intent, isRemoval, liveOutcome, removalCost, isRecommended }: Resolution): string {
+  const { kind, noun } = liveOutcome;
+  if (isRemoval) return `; ${describeRemovalOutcome(liveOutcome, isRecommended ? undefined : removalCost?.lack)}`;
+  if (intent === "take-theirs" || intent === "merge") return "";
+  if (kind === "lost") return noun === "value" ? "; the live value is lost" : `; their changes to the ${noun} are lost`;
+  if (kind === "replaced") return `; yours replaces the live ${noun}`;
+  return intent === "leave" ? `; ${describeRemovalOutcome(liveOutcome, undefined)}` : "; nothing of theirs is lost";
 }
 
 /** Follows a removal's name. A recommended one leaves the field to a manager that fills it in on a new cluster too. */

@@ -6,7 +6,7 @@
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { type Intent, intents } from "../../../../shared/intents.ts";
+import { type Intent, intents, orderIntents } from "../../../../shared/intents.ts";
 import { rewordFinding, selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
@@ -21,6 +21,7 @@ import {
   explainUnkeptExclusion,
   findAdoption,
   findCostOfProposal,
+  findLiveOutcome,
   findReasonToAsk,
   isRemoval,
   listDisputeHunks,
@@ -28,7 +29,7 @@ import {
   looksLikeSingleWrite,
   mayDropUnknownEdit,
   mayWidenAccess,
-  orderIntents,
+  planRestoration,
   selectAdvisedIntents,
   simulateOnObject,
 } from "../../../checks/resolutions/public.ts";
@@ -107,12 +108,10 @@ export async function resolveDispute(
   const unasked = needsNoQuestion && request.mayForceUnasked ? "keep-mine" : undefined;
   const followed = recommended !== undefined && mayFollow(recommended) ? recommended : undefined;
   const chosen = (wanted === "recommended" ? followed : wanted) ?? unasked;
-  const resolutions = [...new Set([recommended, ...orderIntents(dispute)])]
-    .flatMap((intent) => {
-      const result = intent && passed.get(intent);
-      return result === undefined ? [] : toResolution(objects, result, intent === recommended);
-    })
-    .sort((a, b) => Number(addsPostRenderer(a)) - Number(addsPostRenderer(b)));
+  const resolutions = orderIntents(recommended).flatMap((intent) => {
+    const result = passed.get(intent);
+    return result === undefined ? [] : toResolution(objects, result, intent === recommended);
+  });
   const choice = chosen && passed.get(chosen)?.choice;
   const allFailures = new Map(failures);
   for (const intent of ["take-theirs", "leave"] as const) {
@@ -123,6 +122,7 @@ export async function resolveDispute(
   if (mergeObstacle !== undefined) allFailures.set("merge", mergeObstacle);
   const exclusion = explainUnkeptExclusion(dispute);
   if (exclusion !== undefined) allFailures.set("keep-mine", exclusion);
+  const keepsTheirs = [...passed.keys()].some((intent) => intent !== "keep-mine" && intent !== "take-over");
   const report: DisputeReport = {
     ...describeDispute(dispute),
     hunks: listDisputeHunks(dispute),
@@ -131,6 +131,7 @@ export async function resolveDispute(
     needsNoQuestion,
     isRecommendationUnasked: followed !== undefined,
     fight: request.tries === "all" ? describeFight(target, resolutions) : undefined,
+    restoration: request.tries === "all" && !keepsTheirs ? planRestoration(dispute) : undefined,
     chosen: choice?.proposal.intent,
   };
   const contested = describeContestedField(dispute, recommended, {
@@ -150,10 +151,6 @@ export async function resolveDispute(
     finding: { ...advised, dispute: report, contested: contested && offers && { ...contested, offers } },
     choice,
   };
-}
-
-function addsPostRenderer({ files, options }: Resolution): boolean {
-  return files.length > 0 && options.some(({ enablesEdits }) => enablesEdits === "postRenderer");
 }
 
 interface IntentLimits {
@@ -255,6 +252,7 @@ function toResolution(
     ...(isRemoval(proposal) && { isRemoval: true, removalCost: findCostOfProposal(dispute, proposal) }),
     mayWidenAccess: mayWidenAccess(dispute, intent),
     needsOwnQuestion: findReasonToAsk({ dispute, intent }, "list") !== undefined,
+    liveOutcome: findLiveOutcome(dispute, proposal),
     isRecommended,
     dropsEdit,
     mayDropEdit: mayDropUnknownEdit(dispute, intent),

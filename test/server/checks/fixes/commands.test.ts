@@ -174,7 +174,7 @@ test("an ownerless entry that conflicts can be taken over once the applier has i
 
 test("an ownerless entry that keeps a removed field can be merged", async () => {
   const source = ownerless("gkebackup", "$0data:\n  a: old");
-  expect(await readMenuIds(source)).toEqual(["take-over", "keep-mine", "take-theirs", "leave"]);
+  expect(await readMenuIds(source)).toEqual(["take-theirs", "leave", "take-over", "keep-mine"]);
   expect(await readCommand("take-over", source)).toContain(printEmptyEntry("gkebackup"));
 });
 

@@ -129,7 +129,7 @@ spec:
         - name: app
           image: app:2   # @kubectl-set=Update
 `),
-  ).toEqual(["keep-mine", "take-theirs"]);
+  ).toEqual(["take-theirs", "keep-mine"]);
 });
 
 test.each([

@@ -119,14 +119,18 @@ function edit(snapshot: Snapshot, path: FieldPath, value: Value, base: "earlier"
 }
 
 /** The conflict's message and offers. Passes over a history that the server would reject for another reason. */
-function readMenu(snapshot: Snapshot, path: FieldPath): { message: string; first: Proposal; offers: readonly Offer[] } {
+function readMenu(
+  snapshot: Snapshot,
+  path: FieldPath,
+  isPicked = (_: Offer) => true,
+): { message: string; first: Proposal; offers: readonly Offer[] } {
   const errors = checkSnapshot(snapshot).filter(({ severity }) => severity === "error");
   const [finding] = errors;
   fc.pre(errors.length === 1 && finding?.code === "apply-conflict" && equalPaths(finding.path, path));
   const { offers } = finding.contested ?? expect.unreachable(finding.message);
-  const [{ intent } = expect.unreachable(finding.message)] = offers;
+  const [{ intent } = expect.unreachable(finding.message)] = offers.filter(isPicked);
   const [first = expect.unreachable()] = listProposals(findDispute(snapshot, finding) ?? expect.unreachable(), intent);
-  for (const { title } of offers) expect(title.length, title).toBeLessThanOrEqual(60);
+  for (const { title } of offers) expect(title.length, title).toBeLessThanOrEqual(120);
   return { message: finding.message, first, offers };
 }
 
@@ -196,7 +200,7 @@ test("the first fix of a shared list keeps both sides' changes, and the next app
   );
 });
 
-test("the first fix of an edited value keeps the edit", () => {
+test("the first fix that does not say that it drops an edit keeps it", () => {
   const scalars = fields.filter(
     ({ path, value }) => typeof value === "string" && /\.(?:image|value)$|^\.data\./.test(printPath(path)),
   );
@@ -207,7 +211,13 @@ test("the first fix of an edited value keeps the edit", () => {
       fc.constantFrom("kubectl-edit", "ops"),
       ({ snapshot, path, value }, base, manager) => {
         const conflicting = edit(write(apply(snapshot), path, `${value}-theirs`, manager), path, `${value}-mine`, base);
-        const applied = apply(takeAndApply(conflicting, path, readMenu(conflicting, path).first));
+        const applied = apply(
+          takeAndApply(
+            conflicting,
+            path,
+            readMenu(conflicting, path, ({ title }) => !title.includes("your edit")).first,
+          ),
+        );
         expect(readField(applied, readLive(applied).object, path)).toBe(`${value}-mine`);
       },
     ),
@@ -215,7 +225,7 @@ test("the first fix of an edited value keeps the edit", () => {
   );
 });
 
-test("after the first fix the autoscaler moves, and the next apply neither fails nor changes the count", () => {
+test("after Remove the autoscaler moves, and the next apply neither fails nor changes the count", () => {
   const path = fieldPath("spec", "replicas");
   const scalable = fields.filter((field) => equalPaths(field.path, path));
   const scale = (snapshot: Snapshot, count: number): Snapshot =>
@@ -228,7 +238,8 @@ test("after the first fix the autoscaler moves, and the next apply neither fails
       ({ snapshot }, base, count) => {
         const scaled = scale(apply(snapshot), count);
         const conflicting = base === null ? scaled : edit(scaled, path, 19, base);
-        const { first, offers } = readMenu(conflicting, path);
+        const { first, offers } = readMenu(conflicting, path, ({ isRemoval }) => isRemoval === true);
+        expect(offers[0]?.isRemoval === true).toBe(base === null);
         const applied = apply(scale(takeAndApply(conflicting, path, first), count + 3));
         expect(readField(applied, readLive(applied).object, path)).toBe(count + 3);
         expect(offers.find(({ intent }) => intent === "take-theirs")?.title).toMatch(/for now$|drop your edit/);

@@ -123,11 +123,15 @@ function deploy(names: readonly SubjectName[], applier: string) {
 const printFile = (objects: readonly Json[], isList: boolean): string =>
   isList ? stringify({ apiVersion: "v1", items: objects, kind: "List" }) : printDocuments(objects);
 
-/** The first fix of each finding, where that edits the file. */
+/** The first fix of each finding that does not say that it drops an edit, where that edits the file. */
 async function listFirstEdits(editor: ModelEditor): Promise<readonly MenuEntry[]> {
   const menus = await Promise.all((await editor.findings()).map(editor.fixes));
-  for (const { title } of menus.flat()) expect(title.length, title).toBeLessThanOrEqual(60);
-  return menus.flatMap(([first]) => (first?.files.length ? [first] : []));
+  // The title of a choice also says what becomes of the live value.
+  for (const { title, resolution } of menus.flat())
+    expect(title.length, title).toBeLessThanOrEqual(resolution ? 120 : 60);
+  return menus
+    .flatMap((menu) => menu.find(({ resolution }) => !resolution?.dropsEdit) ?? [])
+    .filter(({ files }) => files.length > 0);
 }
 
 async function takeFirstEdits(editor: ModelEditor): Promise<void> {
@@ -160,7 +164,7 @@ async function playFixes(
     if (finding.code === "removes-field") editor.clipboard = first?.copies;
     else if (finding.code === "apply-conflict")
       expect(finding.advice).toMatch(
-        /^To keep your change, apply once with|^Apply once with .*, which overwrites nothing of theirs/,
+        /To keep your change, apply once with|^Apply once with .*, which overwrites nothing of theirs/,
       );
     else expect(finding.severity, finding.message).toBe("hint");
   }

@@ -41,7 +41,7 @@ test.each(["--port", "key: pool"])("the hover at %s says that the list is atomic
 
 const unscaled = manifest.replace(/ {2}replicas.*\n/, "").replace(/ {6}tolerations:.*NoSchedule\n/s, "");
 
-test("force is not recommended for a value that the user has not changed, and comes first for one that they have", async () => {
+test("force is not recommended for a value that the user has not changed, and comes last if both have changed it", async () => {
   const raised = unscaled.replace("256Mi", "1Gi");
   const recommendsForce = async (word: string, text: string): Promise<boolean> =>
     (await askAt(word, unscaled, text)).fixes.some(
@@ -49,7 +49,7 @@ test("force is not recommended for a value that the user has not changed, and co
     );
   expect(await recommendsForce("memory:", unscaled)).toBe(false);
   expect(await recommendsForce("args:", raised)).toBe(false);
-  expect((await askAt("memory:", unscaled, raised)).ids[0]).toBe("keep-mine");
+  expect((await askAt("memory:", unscaled, raised)).ids.slice(0, 3)).toEqual(["take-theirs", "leave", "keep-mine"]);
 });
 
 test("force is not offered for a grown volume claim, nor for what is applied with it", async () => {

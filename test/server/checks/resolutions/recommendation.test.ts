@@ -129,7 +129,7 @@ describe("an atomic list", () => {
     expect(recommended).toBeUndefined();
     expect(detail).toBe("kubectl patch removed b from rules, an atomic list");
     expect(advice).toBe(
-      'To undo that edit, apply once with --force-conflicts, which puts back the item "b". To keep it, use the live value',
+      'To keep it, use the live value. To undo that edit, apply once with --force-conflicts, which puts back the item "b"',
     );
   });
 });
@@ -215,8 +215,8 @@ test("a controller's field is not left to it while a commit may hold an edit tha
 
 test.each([
   ["Delete", ["take-theirs", "leave", "keep-mine"]],
-  ["Retain", ["keep-mine", "take-theirs", "leave"]],
-])("the choice that deletes claims is listed last (whenScaled: %s)", (whenScaled, expected) => {
+  ["Retain", ["take-theirs", "leave", "keep-mine"]],
+])("the choice that loses the live count is listed last (whenScaled: %s)", (whenScaled, expected) => {
   const { contested } = judge({
     kind: "StatefulSet",
     place: (value) =>

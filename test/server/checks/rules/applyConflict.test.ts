@@ -328,7 +328,7 @@ kind: ConfigMap
 ^^^^ hint first-apply Apply will fail where it changes a value: the object has no managedFields yet. Force this apply, then merge the managedFields entry that it leaves
 data:
   mode: fast
-  ^^^^ error apply-conflict 💡 no field manager is recorded for mode, whose live value is slow. To overwrite it, apply once with --force-conflicts
+  ^^^^ error apply-conflict 💡 no field manager is recorded for mode, whose live value is slow … To overwrite it, apply once with --force-conflicts
 //- live
 data:
   mode: slow
@@ -463,7 +463,10 @@ data:
     expect(said(restored)).toContain('a restore by "gkebackup" set mode');
     expect(said(restored)).toContain('pulumi.com/patchForce: "true"');
     expect(said(restored)).not.toContain("leave it");
-    expect((await readMenuIds(restored.replace("mode: fast", "mode: f$0ast"))).at(-1)).toBe("leave");
+    expect((await readMenuIds(restored.replace("mode: fast", "mode: f$0ast"))).slice(-2)).toEqual([
+      "leave",
+      "keep-mine",
+    ]);
   });
 
   test("a deployer that applied the whole object under another name: apply under that name", () => {

@@ -52,7 +52,7 @@ test.each([
   [
     "db-operator",
     "manager=ci",
-    /^To keep your change, apply once with --force-conflicts\. .*remove the line \(drops your edit\)$/,
+    /remove the line \(drops your edit\)\. To keep your change, apply once with --force-conflicts$/,
   ],
   [
     "db-operator",
@@ -79,7 +79,7 @@ test.each(["db-operator", "keda"])(
     const committed = fromPlainJson({ spec: { replicas: 1 } });
     const snapshot = { ...createReplicaConflict("manager=ci", manager), committed: shallowHistoryOf([committed]) };
     const [finding = expect.unreachable()] = checkSnapshot(snapshot);
-    const title = "Remove replicas: drop your edit";
+    const title = "Remove replicas and your edit: the live value stays, and a new cluster starts with 1";
     expect(finding.contested?.offers).toContainEqual(expect.objectContaining({ title, isRecommended: false }));
   },
 );
@@ -91,7 +91,7 @@ test("the advice on an edited value names force only where it can be withheld", 
     committed: shallowHistoryOf([committed]),
   });
   expect(finding?.advice).toContain("--force-conflicts");
-  expect(finding?.adviceWithoutForce).toMatch(/^To keep your change, apply once with force\. /);
+  expect(finding?.adviceWithoutForce).toMatch(/To keep your change, apply once with force$/);
 });
 
 test("the role that the user sets decides", () => {
@@ -99,7 +99,8 @@ test("the role that the user sets decides", () => {
     const snapshot = createReplicaConflict("manager=ci", manager);
     return { ...snapshot, names: { ...snapshot.names, roles: { [manager]: role } } };
   };
-  expect(findFirstAdviceAndFix(withRole("tuner", "hand"))[1]).toBe("keep-mine");
+  expect(findFirstAdviceAndFix(withRole("tuner", "hand"))[0]).toContain("To undo that edit");
+  expect(findFirstAdviceAndFix(withRole("kubectl-edit", "controller"))[0]).not.toContain("To undo that edit");
   expect(findFirstAdviceAndFix(withRole("kubectl-edit", "controller"))[1]).toBe("take-theirs");
 });
 
@@ -308,7 +309,7 @@ test.each([
   },
 );
 
-test("in the editor, an ignore rule is the first fix for a map that a controller extends", async () => {
+test("in the editor, an ignore rule leaves a map that a controller extends", async () => {
   const service =
     "apiVersion: v1\nkind: Service\nmetadata: {name: web, namespace: shop}\nspec:\n  selector: {app: web}\n  ports: [{port: 80}]\n";
   const { live } = createSelectorFight("manager=argocd-controller force=on", "{app: web, hash: a1}");
@@ -329,5 +330,7 @@ test("in the editor, an ignore rule is the first fix for a map that a controller
   const finding =
     (await session.getDiagnostics("app/web.yaml")).find(({ code }) => code === "replaces-list") ?? expect.unreachable();
   const menu = await listMenu(session, "app/web.yaml", finding.range);
-  expect(menu[0]?.resolution?.editTexts).toEqual(["for selector, add an ignore rule in app.yaml"]);
+  expect(menu.find(({ id }) => id === "leave")?.resolution?.editTexts).toEqual([
+    "for selector, add an ignore rule in app.yaml",
+  ]);
 });

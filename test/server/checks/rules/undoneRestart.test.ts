@@ -30,7 +30,8 @@ spec:
 test("Flux undoes a restart by kubectl, which restarts the pods again", () =>
   checkDiagnostics(
     printFixture({
-      marker: "\n  ^^^^^^^^ warning edited-by-hand 💡 restartedAt … That restarts the pods again",
+      marker:
+        "\n  ^^^^^^^^ warning edited-by-hand 💡 restartedAt … That restarts the pods again … --field-manager=flux-client-side-apply",
     }),
   ));
 

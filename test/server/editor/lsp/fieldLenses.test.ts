@@ -139,9 +139,9 @@ test("the lens and the hover offer to remove a field that was edited by hand, an
   const workspace = await startWorkspace({ "web.yaml": manifest, "live/web.json": printLive("web") });
   const uri = await workspace.open("web.yaml");
   const rows = await waitForRow(workspace, uri, "Conflict with");
-  expect(rows.at(-1)).toBe(`$(error) Conflict with kubectl edit | ${keepMine}… | ${takeTheirs} | ${remove} | Compare`);
+  expect(rows.at(-1)).toBe(`$(error) Conflict with kubectl edit | ${takeTheirs} | ${remove} | ${keepMine}… | Compare`);
   const hover = JSON.stringify(await workspace.editor.hover(uri, { line: 6, character: 4 }));
-  expect(hover).toMatch(new RegExp(String.raw` · \[${takeTheirs}\]\(\S+ \\"Copies the live 5 into your files`));
+  expect(hover).toMatch(new RegExp(String.raw`\[${takeTheirs}\]\(\S+ \\"Copies the live 5 into your files`));
   expect(hover).toMatch(
     new RegExp(String.raw` · \[${remove}\]\(\S+ \\"Your files stop setting it, and leave it as it is in the cluster`),
   );

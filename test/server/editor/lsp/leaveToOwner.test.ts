@@ -107,7 +107,7 @@ const plainFiles = { "web.yaml": manifest, "live/web.yaml": printLive("kubectl-c
 test("plain kubectl apply: the line is removed together with the command that prevents the reset", async () => {
   const { root, editor, uri, fixes, click, review } = await open(plainFiles, "web.yaml");
   expect(fixes[0]).toMatchObject({
-    title: "Remove replicas: leave it to the HPA… (recommended)",
+    title: "Remove replicas: the live value stays, left to the HPA… (recommended)",
     isPreferred: false,
   });
   expect(await click(fixes[0])).toEqual({});
@@ -242,9 +242,12 @@ test("resolve does not search the chart again before it writes", async () => {
 test("Helm 3 resets the count once, so leaving it goes through the review, which says so", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const { root, fixes, click, review } = await open(chartFiles(template, "helm3"), "shop/templates/web.yaml");
-  expect(fixes[0]).toMatchObject({ title: expect.stringMatching(/^Remove replicas.*…/), isPreferred: false });
-  expect(await click(fixes[0])).toEqual({});
-  const shown = await review({ [fixes[0]?.command?.arguments?.[0].field]: "leave" });
+  expect(fixes[1]).toMatchObject({
+    title: expect.stringMatching(/^Remove replicas: the live value is reset once.*…/),
+    isPreferred: false,
+  });
+  expect(await click(fixes[1])).toEqual({});
+  const shown = await review({ [fixes[1]?.command?.arguments?.[0].field]: "leave" });
   expect(readEditedFiles(root, shown.files)).toEqual({
     "shop/templates/web.yaml": withoutReplicas,
     "shop/values.yaml": '{"dns": "None"}\n',

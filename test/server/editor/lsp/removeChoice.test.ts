@@ -118,7 +118,10 @@ describe("an atomic list with an item of the user's", () => {
   test("has Remove, which says what a new cluster would lack and is not preferred", async () => {
     const { editor, findRemoval } = await openFile(files);
     const removal = await findRemoval("|tolerations");
-    expect(removal).toMatchObject({ title: "Remove tolerations (a new cluster gets none)", isPreferred: false });
+    expect(removal).toMatchObject({
+      title: "Remove tolerations: the live list stays, and a new cluster gets none",
+      isPreferred: false,
+    });
     expect((await clickResolution(editor, removal))?.map(applyFileEdits)).toEqual([
       manifest.replace(tolerationLines, ""),
     ]);
@@ -146,7 +149,7 @@ describe("an atomic list with an item of the user's", () => {
     const { root } = folderWith(files);
     const command = "resolve -f web.yaml --live live/web.json";
     expect((await cli(command, { cwd: root })).stdout).toContain(
-      "[leave] Remove tolerations (a new cluster gets none)\n",
+      "[remove] Remove tolerations; the live list stays, and a new cluster gets none\n",
     );
     const choices = "--choose tolerations=leave --choose-all kubectl-set=take-theirs --choose replicas=leave";
     expect((await cli(`${command} --write ${choices}`, { cwd: root })).stdout).toContain(
@@ -179,10 +182,10 @@ test("the removal of access rules has a warning, and opens the review first", as
     "live/role.json": JSON.stringify({ ...role, metadata: { ...role.metadata, managedFields }, rules: liveRules }),
   };
   const { stdout } = await cli("resolve -f web.yaml --live live/role.json", { cwd: folderWith(roleFiles).root });
-  expect(stdout).toMatch(/\[leave\] Remove rules .*\n +decides access/);
+  expect(stdout).toMatch(/\[remove\] Remove rules; .*\n +decides access/);
   const { editor, uri, findRemoval } = await openFile(roleFiles);
   const removal = await findRemoval('"g|et"');
-  expect(removal?.title).toBe("Remove rules (a new cluster gets none)…");
+  expect(removal?.title).toBe("Remove rules: the live list stays, and a new cluster gets none…");
   expect(await clickResolution(editor, removal)).toBeNull();
   const { rows } = await requestReview(editor, { uri, removal: { clickedIds: [] } });
   expect(rows).toMatchObject([{ name: "rules", tickChoice: "leave" }]);
@@ -198,7 +201,7 @@ describe("the light bulb", () => {
   ])("of %s is the same on its value and its items", async (key, places) => {
     const { listTitles } = await openFile(files);
     const titles = await listTitles(key);
-    expect(titles).toContainEqual(expect.stringMatching(`^Remove \\S*${key.slice(1)} `));
+    expect(titles).toContainEqual(expect.stringMatching(`^Remove \\S*${key.slice(1)}: `));
     for (const place of places) expect(await listTitles(place), place).toEqual(titles);
   });
 

@@ -40,7 +40,7 @@ async function openContested(files: Readonly<Record<string, string>>) {
 test("the squiggle, the lens, the hover and the quick fixes have the same resolutions", async () => {
   const { workspace, editor, uri, diagnostics } = await openContested(plainFiles);
   expect(diagnostics.map(({ message }) => message)).toEqual(["Apply will fail: the HPA sets replicas to 5"]);
-  const labels = [`${keepMine}…`, takeTheirs, `★ ${remove}`, "Compare"];
+  const labels = [`★ ${remove}`, takeTheirs, `${keepMine}…`, "Compare"];
   const [outcome, ...lenses] = await listLensCommands(workspace, uri);
   expect(outcome?.title).toBe("$(error) Conflict with the HPA");
   expect(listRows(await requestReview(editor, outcome?.arguments?.[0]))).toEqual([
@@ -52,10 +52,7 @@ test("the squiggle, the lens, the hover and the quick fixes have the same resolu
   const fixes = await editor.fixes(uri, { start: replicas, end: replicas }, diagnostics);
   expect(fixes.map(({ title }) => title)).toMatchSnapshot();
   expect(fixes.slice(0, 3).map(({ command }) => command?.arguments)).toEqual(
-    lenses
-      .slice(0, 3)
-      .toReversed()
-      .map((lens) => lens.arguments),
+    lenses.slice(0, 3).map((lens) => lens.arguments),
   );
   expect((await clickResolution(editor, fixes[0]))?.map(applyFileEdits)).toEqual([
     manifest.replace("  replicas: 3\n", ""),
@@ -184,9 +181,7 @@ test("a row that starts chosen, and the lens's tooltips, say what each choice do
   ];
   const { rows } = await requestReview(editor, { uri });
   expect(rows[0]?.choices.map(({ effect }) => effect)).toEqual(effects);
-  expect((await listLensCommands(workspace, uri)).slice(1, -1).map(({ tooltip }) => tooltip)).toEqual(
-    effects.toReversed(),
-  );
+  expect((await listLensCommands(workspace, uri)).slice(1, -1).map(({ tooltip }) => tooltip)).toEqual(effects);
 });
 
 test("a take-over differs from keeping mine by the manager's other fields", async () => {

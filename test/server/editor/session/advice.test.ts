@@ -72,9 +72,9 @@ test.each([
   await session.waitForLiveReads(name);
   const conflict =
     (await session.getDiagnostics(name)).find(({ code }) => code === "apply-conflict") ?? expect.unreachable();
-  expect(conflict.message).toMatch(/To keep your change, .* remove the line \(drops your edit\)/);
+  expect(conflict.message).toMatch(/remove the line \(drops your edit\)\. To keep your change, /);
   const removals = (await listMenu(session, name, conflict.range)).filter(({ id }) => id === "leave");
   expect(removals.map(({ title, preferred }) => ({ title, preferred }))).toEqual([
-    { title: "Remove replicas: drop your edit", preferred: false },
+    { title: "Remove replicas and your edit: the live value stays, and a new cluster starts with 1", preferred: false },
   ]);
 });

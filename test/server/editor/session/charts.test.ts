@@ -125,7 +125,7 @@ test("findings, hovers and fixes are located at the value or the template line",
     { message: "the template uses it here", range: rangeOf(template, "replicas"), uri: web },
   ]);
   expect(await listMessages(it, web, template)).toEqual([
-    "minReadySeconds: Upgrade will fail: kubectl edit changed minReadySeconds to 9. To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
+    "minReadySeconds: Upgrade will fail: kubectl edit changed minReadySeconds to 9. To keep it, use the live value. To undo that edit, apply once with --server-side=true --force-conflicts",
     "replicas: Upgrade will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5",
   ]);
   expect(await listMessages(it, "shop/values.yaml", values)).toEqual([]);
@@ -192,7 +192,7 @@ test("an Argo CD Application defines the release, and live objects select betwee
   const it = startSession(files, { settings });
   it.open(web, template);
   expect(await listMessages(it, web, template)).toEqual([
-    "minReadySeconds: Apply will fail: kubectl edit changed minReadySeconds to 9. To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
+    "minReadySeconds: Apply will fail: kubectl edit changed minReadySeconds to 9. To keep it, use the live value. To undo that edit, apply once with --server-side=true --force-conflicts",
     "replicas: Apply will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5",
   ]);
   const text = files["apps/store.yaml"];
@@ -234,7 +234,7 @@ test("a Flux HelmRelease defines the release, with inline values or a ConfigMap"
     "replicas: Apply will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5",
   ]);
   expect(await listMessages(it, web, template)).toEqual([
-    "minReadySeconds: Apply will fail: kubectl edit changed minReadySeconds to 9. To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
+    "minReadySeconds: Apply will fail: kubectl edit changed minReadySeconds to 9. To keep it, use the live value. To undo that edit, apply once with --server-side=true --force-conflicts",
     "replicas: Apply will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5",
   ]);
   it.open("apps/common.yaml", common);

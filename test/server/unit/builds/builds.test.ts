@@ -75,7 +75,7 @@ test("a finding is located at the value's source, in the base or the overlay", a
     "replicas: Apply will fail: the HPA sets replicas to 5. Remove the line to keep 5",
   ]);
   expect(await listMessages(it, prod, overlay("1.5.0", "shop"))).toEqual([
-    "newTag: Apply will fail: kubectl set changed image to 1.4.1. To undo that edit, apply once with --force-conflicts. To keep it, use the live value",
+    "newTag: Apply will fail: kubectl set changed image to 1.4.1. To keep it, use the live value. To undo that edit, apply once with --force-conflicts",
   ]);
   expect(await listSkipped(it.session, base)).toEqual([]);
   expect(await it.session.getStatus(base)).toMatchObject({ text: expect.stringContaining("2 apply conflicts") });
