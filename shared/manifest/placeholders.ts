@@ -89,9 +89,9 @@ export function stringHasPlaceholder(object: ManifestObject, text: string, field
   return looksLikePlaceholder && !isKnownLiteral(object, text);
 }
 
-/** Lists what may be a variable in a text, with its delimiters. */
+/** Lists what may be a variable in a text, with its delimiters. An escaped one changes on its way too. */
 export function listVariables(text: string): readonly string[] {
-  return text.match(embeddedVariablePattern)?.filter((variable) => !variable.startsWith("$$")) ?? [];
+  return text.match(embeddedVariablePattern) ?? [];
 }
 
 /** The object as it is if the variables in doubt are placeholders too. */
