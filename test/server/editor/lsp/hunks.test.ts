@@ -114,10 +114,10 @@ test("Keep mine names the route that was added by hand", async () => {
     "added",
   );
   expect(shown.message).toContain("kubectl edit added /webhooks to rules");
-  expect(shown.lens).toEqual(["$(error) Conflict with kubectl edit", `${keepMine}…`, takeTheirs, "Compare"]);
+  expect(shown.lens).toEqual(["$(error) Conflict with kubectl edit", takeTheirs, `${keepMine}…`, "Compare"]);
   expect(shown.notes).toEqual(["paths:   live also has /webhooks"]);
   expect(shown.hover).toContain('with yours, which removes the path "/webhooks" of shop.example.com');
-  expect(shown.titles).toContain(`${keepMine}: remove /webhooks from rules…`);
+  expect(shown.titles).toContain(`${keepMine}: the cluster loses /webhooks…`);
   expect(await click(takeTheirs)).toEqual([print(live)]);
 });
 
@@ -164,10 +164,10 @@ test("two edits of one text are named by their lines, and merge", async () => {
   expect(shown.message).toContain("kubectl edit changed line 2 of app.properties");
   expect(shown.lens).toEqual([
     "$(error) Conflict with kubectl edit",
-    `${keepMine}…`,
-    `${takeTheirs}…`,
     `★ ${mergeBoth}…`,
+    `${takeTheirs}…`,
     `${remove}…`,
+    `${keepMine}…`,
   ]);
   expect(shown.notes).toEqual(["db.pool.size=10   live: db.pool.size=40"]);
   expect(shown.hover).toContain("    theirs  db.pool.size=40n    mine    tracing.sample=0.10");
@@ -189,8 +189,8 @@ test("an unknown applier holds back neither the two values nor the edits that ev
   const { lens, hover, click } = await show(history, mergeBoth);
   expect(lens).toEqual([
     "$(warning) May conflict with kubectl edit",
-    `${takeTheirs}…`,
     mergeBoth,
+    `${takeTheirs}…`,
     "Remove…",
     "Compare",
   ]);
@@ -200,7 +200,7 @@ test("an unknown applier holds back neither the two values nor the edits that ev
 
 test("Take theirs names the line of a text that only they edited", async () => {
   const { lens, hover, click } = await show(editedPool);
-  expect(lens.slice(1, 3)).toEqual([`${keepMine}…`, takeTheirs]);
+  expect(lens.slice(1, 4)).toEqual([takeTheirs, remove, `${keepMine}…`]);
   expect(hover).toContain('Copies the live line 2 ("db.pool.size=40") into your files');
   expect(await click(takeTheirs)).toEqual([print(editedPool.live)]);
 });
