@@ -6,7 +6,13 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { removalLabel } from "../../../shared/intents.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
 import { nameFieldBriefly } from "../../../shared/ownership/wording/fieldNames.ts";
-import { keepChoice, type ReviewScope, removeChoice, reviewCommand } from "../../../shared/protocol/review.ts";
+import {
+  keepChoice,
+  noChoice,
+  type ReviewScope,
+  removeChoice,
+  reviewCommand,
+} from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeRemovalTitle } from "../../checks/resolutions/public.ts";
 import type { LocatedUnownedField, UnownedFieldRemoval } from "../../unit/types/public.ts";
@@ -64,9 +70,12 @@ export async function listSingleRemovalActions(
     (field.otherManagers.needsReview && clientAbilities.isOwnExtension) ||
     // In an overlay or a chart, an unticked field may need another edit, or serve other units.
     (removal.unitName !== undefined && field.state !== "ticked");
-  // The review asks for a contested field's choice, which is not this removal.
-  if (needsReview)
-    return clientAbilities.isOwnExtension && finding === undefined ? [toReviewAction(title, clicked, choices)] : [];
+  if (needsReview) {
+    // The review asks for a contested field's choice, which is not this removal.
+    if (!clientAbilities.isOwnExtension || finding !== undefined) return [];
+    const openChoices = clicked.findings.map(({ contested }) => [contested.id, noChoice] as const);
+    return [toReviewAction(title, clicked, new Map([...choices, ...openChoices]))];
+  }
   const single = await session.getUnownedFields(document.uri, { offset, skipsRendering: true, review: { choices } });
   if (single === undefined || single.files.length === 0) return [];
   return [{ title, kind: CodeActionKind.QuickFix, ...toCodeActionEdit(document, single, clientAbilities) }];
