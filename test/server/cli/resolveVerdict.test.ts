@@ -416,7 +416,7 @@ describe("what a choice costs", () => {
         { intent: "leave", dropsEdit: true },
         { intent: "keep-mine", dropsEdit: false },
       ]);
-      expect((await run("resolve")).stdout).toMatch(/\[leave\].*\n +drops your edit/);
+      expect((await run("resolve")).stdout).toMatch(/\[remove\].*\n +drops your edit/);
       expect((await run("resolve --choose replicas=leave")).stdout).toMatch(
         new RegExp(String.raw`${remove} \(a new cluster starts with 1\)\n +drops your edit`),
       );
