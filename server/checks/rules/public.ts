@@ -81,7 +81,7 @@ export {
 } from "./removals/removesObject.ts";
 export { findManualOwnership, planFreeing } from "./retirement/disownFields.ts";
 export { isAnonymous, isRetirable, planRetirement } from "./retirement/planRetirement.ts";
-export { certificateHarm, describeRemovalHarm } from "./retirement/protectedFields.ts";
+export { certificateHarm } from "./retirement/protectedFields.ts";
 export {
   allManagers,
   composeRetireCommand,

@@ -6,7 +6,6 @@ export {
   findDataLoss,
   findRestatedLosses,
   getSubject,
-  isCertainLoss,
   losesData,
 } from "./dataLoss.ts";
 export { isCertainFailure, isDeferred, isUncertain, markUnknown } from "./fate.ts";
