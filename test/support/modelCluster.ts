@@ -6,7 +6,7 @@
 import { expect, onTestFinished } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
 import type { FileFinding, FileFix } from "../../server/unit/types/findings.ts";
-import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
+import { kubectlManager, lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ObjectWithManagedFields } from "../../shared/apply/model.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
@@ -102,8 +102,15 @@ export class ModelCluster {
     });
   }
 
-  /** Runs pipelines that edit the last-applied annotation. */
-  run(command: string): void {
+  /** Runs commands that edit the last-applied annotation. `fileText` is that of the file which a command names. */
+  run(command: string, fileText?: string): void {
+    if (command.startsWith("kubectl apply set-last-applied -f ")) {
+      for (const object of parseObjects(fileText ?? expect.unreachable("no file")))
+        this.write(object.metadata.name, kubectlManager, ({ metadata: { annotations } }) => {
+          annotations[lastAppliedAnnotation] = `${JSON.stringify(object)}\n`;
+        });
+      return;
+    }
     for (const pipeline of command.split(" && ")) {
       const [, name = "", type, patch = ""] =
         /^kubectl apply view-last-applied \S+\/(\S+) .*--type=(\w+) -p '(.*)' /.exec(pipeline) ?? [];

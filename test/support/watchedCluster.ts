@@ -12,7 +12,7 @@ export interface WatchedCluster {
   apply(text: string, applier?: string): void;
   write(name: string, manager: string, change: (object: Json) => void, subresource?: string): void;
   /** Runs a copied command that edits the last-applied annotation. */
-  run(command: string): void;
+  run(command: string, fileText?: string): void;
 }
 
 const now = Date.parse("2026-01-02T00:00:00Z");
@@ -65,8 +65,8 @@ export function startWatchedCluster(): WatchedCluster {
       model.write(name, manager, change, subresource);
       announce();
     },
-    run(command) {
-      model.run(command);
+    run(command, fileText) {
+      model.run(command, fileText);
       announce();
     },
   };

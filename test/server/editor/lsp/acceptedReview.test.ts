@@ -103,7 +103,7 @@ test("another field manager in the project config withdraws the command", async 
 
 test("a review's own edit and command do not overtake it", async () => {
   const { cluster, review, waitFor } = await acceptChoice("leave", "kube-controller-manager", appliers.clientSide);
-  cluster.run(review.steps[0]?.line ?? "");
+  cluster.run(review.steps[0]?.line ?? "", review.files.map(applyFileEdits).join());
   cluster.apply(review.files.map(applyFileEdits).join(), appliers.clientSide);
   await waitFor("applied");
 });
@@ -138,7 +138,7 @@ test("another value does not make up for a loss, and gets no command", async () 
 test("the manager to which a field was left may change it", async () => {
   const { cluster, review, waitFor, applyEditedFile } = await leaveToAutoscaler();
   cluster.write("web", "kube-controller-manager", setReplicas(8), "scale");
-  cluster.run(review.steps[0]?.line ?? "");
+  cluster.run(review.steps[0]?.line ?? "", review.files.map(applyFileEdits).join());
   applyEditedFile();
   expect((await waitFor("applied")).differences).toMatchObject([{ note: "Set by the HPA since" }]);
 });
