@@ -62,5 +62,7 @@ export async function reportSchemaReferences(
   if (hasOtherHelm || !firstRun.validatesSchema) return [gap];
   const result = await runHelm({ ...firstRun, listsExtras: false, probesReferences: true });
   if (!("stderr" in result && result.stderr.includes(helmRefusal))) return [gap];
-  return [{ ...gap, failure: { detail: "values.schema.json refers to another schema, which your Helm refuses" } }];
+  return [
+    { ...gap, failure: { detail: "the chart's values.schema.json refers to another schema, which your Helm refuses" } },
+  ];
 }

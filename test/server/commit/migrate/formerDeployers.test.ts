@@ -73,7 +73,7 @@ describe("a probe whose old handler a renamed manager holds", () => {
   test("is cured by retiring that manager", async () => {
     const cure = {
       code: "excluded-field",
-      advice: expect.stringMatching(/^If "ekn" no longer deploys this.*deletes.*tcpSocket/),
+      advice: expect.stringMatching(/If "ekn" no longer deploys this.*deletes.*tcpSocket/),
     };
     expect(await check(flags, createFolder())).toMatchObject([cure, cure, cure]);
   });

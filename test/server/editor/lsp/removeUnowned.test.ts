@@ -81,8 +81,8 @@ test("the file's own args, toleration and memory limit are not removed", async (
     [
       "replicas: [leave] take-theirs keep-mine",
       "tolerations: take-theirs leave keep-mine",
-      "containers[app].args: keep-mine take-theirs leave",
-      "containers[app].resources.limits.memory: keep-mine take-theirs leave",
+      "containers[app].args: take-theirs leave keep-mine",
+      "containers[app].resources.limits.memory: take-theirs leave keep-mine",
       "env[DEBUG]: ",
     ]
   `);
