@@ -12,6 +12,8 @@ import { maxLiveAgeMs } from "./pollScheduler.ts";
 export interface Refresher extends DiskScanner {
   /** Renders once typing has paused. */
   scheduleRender(): void;
+  /** Renders again after a file was closed, and then evicts the live objects of the builds that went with it. */
+  scheduleRenderAfterClose(): void;
   isRenderScheduled(): boolean;
   renderNow(): void;
   cancelRender(): void;
@@ -28,6 +30,7 @@ export function createRefresher(
   const { files: disk, openFiles, targets, live, crds, objectLists, pruning, diskTimeoutMs } = sources;
   const { renderings } = sources.options;
   let renderDebounceTimer: ReturnType<typeof setTimeout> | undefined;
+  let isEvictionDue = false;
 
   /** A live object without a file, as in `kubectl edit`, links to its source, so the workspace is read for it too. */
   const listAnchorFiles = (): readonly string[] =>
@@ -66,7 +69,10 @@ export function createRefresher(
     }
     if (await discoverUnits()) await refreshFilesFromDisk();
     // A newly found kustomization may be outside the folders scanned so far.
+    const mayEvict = isEvictionDue;
+    isEvictionDue = false;
     if (await builds.refresh()) await refreshFilesFromDisk();
+    if (mayEvict) evictUnusedObjects(sources);
     sources.openReleases?.evictClosed();
     handleClusterTargetChange();
     if (pruning.invalidate()) scheduleAllLiveReads(maxLiveAgeMs.edit);
@@ -104,6 +110,10 @@ export function createRefresher(
   return {
     ...diskScanner,
     scheduleRender,
+    scheduleRenderAfterClose() {
+      isEvictionDue = true;
+      scheduleRender();
+    },
     isRenderScheduled: () => renderDebounceTimer !== undefined,
     renderNow() {
       cancelRender();

@@ -199,7 +199,7 @@ function createFileHandlers(parts: SessionParts): Pick<SessionHost, "open" | "ch
       const file = openFiles.get(uri);
       if (file === undefined) return;
       // Closing discards unsaved edits, so render again.
-      if (builds.isBuildSource(file) || !file.isSaved) refresher.scheduleRender();
+      if (builds.isBuildSource(file) || !file.isSaved) refresher.scheduleRenderAfterClose();
       scheduler.cancel(file);
       openFiles.remove(uri);
       appliers.onFileClosed(file, openFiles.listAll());
