@@ -13,7 +13,7 @@ import {
   targetClusterRequest,
   toReleaseIdentity,
 } from "../../shared/messages.ts";
-import { editRepository } from "../support/changes.ts";
+import { editRepository, joinWrappedLenses } from "../support/changes.ts";
 import { folderWith } from "../support/folder.ts";
 import { acceptProposal } from "../support/proposals.ts";
 import { createReplicatedChart, printDeployment } from "../support/replicatedChart.ts";
@@ -45,7 +45,7 @@ function setUp(files: Record<string, string>) {
         ...edited,
         accept: () => acceptProposal(edited, name),
         expectLens: (text: string) =>
-          expect.poll(async () => (await edited.getLenses(name)).join("\n"), patience).toContain(text),
+          expect.poll(async () => joinWrappedLenses(await edited.getLenses(name)).join("\n"), patience).toContain(text),
         expectStatus: (text: string) =>
           expect.poll(() => edited.editor.statuses.get(edited.uriOf(name))?.text, patience).toContain(text),
         expectSquiggle: (text: string) =>

@@ -85,7 +85,7 @@ export interface DetailsRequest {
 }
 
 interface StoreSources {
-  readonly session: Pick<ObjectQueries & SessionHost, "getPlans" | "createService"> & {
+  readonly session: Pick<ObjectQueries & SessionHost, "getPlans" | "getEnclosingPlan" | "createService"> & {
     getSyntaxError(uri: string): Promise<FileSyntaxError | undefined>;
   };
   readonly changes?: ChangesQueries;
@@ -231,9 +231,14 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
     findPlanObstacle: async (uri, shownPlans) =>
       findPlanObstacle(await session.getPlans(uri, { objectFindings: false }), shownPlans),
     async listUnsavedInputs(uri, file, { plans }) {
-      const needsOwnPlans = unsavedFiles.list().some((other) => other !== file);
-      const ownPlans = needsOwnPlans ? await session.getPlans(uri, { objectFindings: false }) : [];
-      return selectUnsavedInputs(file, [...plans, ...ownPlans]);
+      if (unsavedFiles.list().every((other) => other === file)) return selectUnsavedInputs(file, plans);
+      const ownPlans = await session.getPlans(uri, { objectFindings: false });
+      const enclosingPlan = await session.getEnclosingPlan(uri);
+      return selectUnsavedInputs(file, [
+        ...plans,
+        ...ownPlans,
+        ...(enclosingPlan === undefined ? [] : [enclosingPlan]),
+      ]);
     },
     selectUnsavedInputs,
     async readChanges(openFiles) {

@@ -6,7 +6,7 @@ import type { ObjectQueries, UnitPlanner } from "../types/session.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
 import { readDeployingUnits } from "./deployerRecords.ts";
 import { maxLiveReadWaitMs } from "./liveDocuments.ts";
-import { planOpenFile, planUnit } from "./plans.ts";
+import { planEnclosingUnit, planOpenFile, planUnit } from "./plans.ts";
 import { createGeneratorDeletionQueries } from "./ungenerated.ts";
 import { explainUserWriteRequest } from "./writes.ts";
 
@@ -18,6 +18,7 @@ export function createUnitQueries(
   const noObject = { problem: noObjectHereMessage };
   return {
     getPlans: (uri, planOptions = {}) => withFile(uri, [], (file) => planOpenFile(context, file, planOptions)),
+    getEnclosingPlan: (uri) => withFile(uri, undefined, (file) => planEnclosingUnit(context, file)?.plan),
     planUnit: (unit, uris, planOptions) => planUnit(context, unit, uris, planOptions),
     ...createGeneratorDeletionQueries(context),
     findKind: (uri, type) =>

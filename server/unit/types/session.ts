@@ -298,6 +298,8 @@ export interface ObjectQueries {
    * candidate overlay.
    */
   getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
+  /** Returns the outline of the unit that applies a plain manifest with others, if there is one. */
+  getEnclosingPlan(uri: string): Promise<Plan | undefined>;
   /** Resolves a resource name such as "deploy" to a kind, as kubectl would in the file's target cluster. */
   findKind(uri: string, resourceName: string): Promise<KindLookup>;
   /**

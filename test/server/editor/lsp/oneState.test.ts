@@ -12,7 +12,7 @@ import { visibleDocumentsNotification } from "../../../../shared/messages.ts";
 import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { changesStatusUri } from "../../../../shared/protocol/units.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { type EditedRepository, editRepository } from "../../../support/changes.ts";
+import { type EditedRepository, editRepository, joinWrappedLenses } from "../../../support/changes.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 import type { Json } from "../../../support/modelCluster.ts";
@@ -273,7 +273,9 @@ function expectLenses(
     }[getAction(apply) ?? ""];
     return [`${apply.name}: ${toVerdictPattern(apply)}`, ...(objectClaim === undefined ? [] : [objectClaim])];
   });
-  const statements = lenses.flatMap((lens) => lens.split(" · ")).filter((text) => /fail|conflict|change/i.test(text));
+  const statements = joinWrappedLenses(lenses)
+    .flatMap((lens) => lens.split(" · "))
+    .filter((text) => /fail|conflict|change/i.test(text));
   for (const statement of statements.filter((text) => !text.includes("Fix: ")))
     expect(statement).toMatch(new RegExp(claims.join("|")));
   for (const [, row] of groupBy(lenses, (lens) => Number.parseInt(lens, 10)))
@@ -285,7 +287,7 @@ function expectLenses(
   if (fails) return;
   if (applies.some((apply) => getAction(apply) === "update")) expect(lenses.join()).toMatch(/would change/);
   else if (objectName !== undefined && !isUnsaved) expect(lenses).toEqual([]);
-  for (const lens of lenses) expect(lens.endsWith("not saved"), lens).toBe(isUnsaved);
+  for (const lens of joinWrappedLenses(lenses)) expect(lens.endsWith("not saved"), lens).toBe(isUnsaved);
 }
 
 async function playTabs({ files, listApplies }: Layout, seed: number): Promise<void> {
