@@ -236,7 +236,8 @@ function findChoiceProblem(
     const made = dispute.resolutions.find((resolution) => resolution.intent === dispute.chosen);
     const leavesOtherwise = wantsRemoval && made?.intent === "leave" && !made.isRemoval;
     if (intent === undefined || !(leavesOtherwise || (choice !== undefined && dispute.chosen !== intent))) continue;
-    const reason = dispute.failures.get(intent);
+    const reason =
+      dispute.failures.get(intent) ?? (intent === "leave" ? finding.contested?.removalObstacle : undefined);
     const offered = dispute.resolutions.map(nameChoice);
     const alternatives = offered.length === 0 ? "" : `. Choose one of ${offered.join(", ")}`;
     return `${wantsRemoval ? removalChoice : intent} is not possible for ${dispute.subject} of ${formatObjectKey(finding.object)}${reason ? `: ${reason}` : ""}${alternatives}`;
