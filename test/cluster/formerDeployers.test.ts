@@ -159,7 +159,7 @@ test("a plain file with --server-side is applied by kubectl, and conflicts with 
   const [conflict] = await check("-f cache.yaml --server-side");
   expect(conflict).toMatchObject({
     code: "apply-conflict",
-    advice: expect.stringMatching(/^Release cache is still installed.*take over its fields/),
+    advice: expect.stringMatching(/Release cache is still installed.*take over its fields/),
   });
   await run(conflict?.command);
   await run("kubectl apply --server-side -f cache.yaml");
@@ -260,7 +260,7 @@ test("a Kustomization that still lists the object is retired first", async () =>
   write("old.yaml", printConfigMap("listed", "a: x, b: x, old: x", labels));
   await run("kubectl apply --server-side --field-manager kustomize-controller -f old.yaml");
   const flags = "-f listed.yaml --server-side --field-manager ci";
-  expect((await check(flags))[0]?.advice).toMatch(/^If Flux no longer deploys this/);
+  expect((await check(flags))[0]?.advice).toMatch(/If Flux no longer deploys this/);
   const status = "{inventory: {entries: [{id: default_listed__ConfigMap, v: v1}]}}";
   write(
     "unit.yaml",

@@ -309,12 +309,14 @@ const wordsByAction = {
     },
   }),
 
-  "take-over": ({ managers, values, fields }, { kind }) => {
+  "take-over": ({ managers, values, fields }, { kind, leftovers }) => {
+    // Of several fields, the command leaves out those whose deletion would do harm.
+    const loss = leftovers.length > 1 ? `loses up to ${fields}` : `loses ${fields}`;
     const handOver = `all fields of ${managers ?? "this file's old entry"} yours`;
     return {
       short: {
         action: () =>
-          `${managers === undefined ? "merge this file's old entry" : "all its fields"}, and the cluster ${kind === "conflict" ? `gets your ${values?.sent ?? "value"}` : `loses ${fields}`}`,
+          `${managers === undefined ? "merge this file's old entry" : "all its fields"}, and the cluster ${kind === "conflict" ? `gets your ${values?.sent ?? "value"}` : loss}`,
       },
       long: {
         effect:

@@ -26,7 +26,7 @@ test("a field that cannot be edited costs the others none of their choices", asy
   const files = printConflictingKeys(1, 40);
   const manifest = files["maps.yaml"]?.replace("mine: x", "").replace("k0: file", "k0: &v file\n  mine: *v") ?? "";
   const { stdout } = await resolve({ ...files, "maps.yaml": manifest }, "--color=never");
-  expect(stdout).toMatch(/\[leave\] .*\(possible for 39 of 40\)/);
+  expect(stdout).toMatch(/\[remove\] .*\(possible for 39 of 40\)/);
 });
 
 test("each field's JSON has only its own edit", async () => {

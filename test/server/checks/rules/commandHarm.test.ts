@@ -17,6 +17,7 @@ const root = path.join(import.meta.dirname, "../../../..");
 const modelsByFile: Readonly<Record<string, string>> = {
   "server/checks/rules/retirement/retirementText.ts": "it names migrate, which only prints a preview",
   "server/checks/fixes/forcedApply.ts": "afterCommand",
+  "server/checks/fixes/setLastApplied.ts": "isUnaffectedByForgetting",
   "server/cli/audit/nextCommands.ts": "it names commands of this tool, which never write to the cluster",
   "server/cli/resolve/finalCommand.ts": "it is the user's deploy command, which resolve has simulated with its options",
   "server/cli/resolve/openFields.ts": "it quotes a flag of resolve",

@@ -133,7 +133,7 @@ spec:
     expect(finding?.advice).toContain("the next apply then deletes labels.tier and env[A].");
     expect(finding?.advice).toContain("Removing replicas would cut replicas from 6 to 1");
     expect(finding?.command?.preview?.filter((sentence) => sentence.includes(' with "helm"'))).toHaveLength(2);
-    expect(finding?.contested?.offers[0]?.title).toMatchSnapshot();
+    expect(finding?.contested?.offers.find(({ intent }) => intent === "take-over")?.title).toMatchSnapshot();
   });
 
   test("an ignore for one place leaves the others", () => {

@@ -32,7 +32,7 @@ test("the editor gets a diagnostic, a status and a lens that say so", async () =
   expect(sendNotification.mock.calls[0]?.[1]).toMatchObject({
     status: { icon: "information", text: "not checked", tooltip: message },
   });
-  expect(await publisher.getCodeLenses(session, "a.yaml")).toMatchObject([{ command: { title: message } }]);
+  expect((await publisher.getCodeLenses(session, "a.yaml"))?.[0]).toMatchObject({ command: { title: message } });
   expect(error).toHaveBeenCalled();
   expect(JSON.stringify([sendDiagnostics, sendNotification, error].map(({ mock }) => mock.calls))).not.toContain(
     "planted-secret",

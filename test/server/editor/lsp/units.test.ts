@@ -109,9 +109,9 @@ test("a base of several overlays shows the verdict of each", async () => {
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
     "$(error) Conflict with the HPA",
-    `${keepMine}…`,
-    takeTheirs,
     `★ ${remove}`,
+    takeTheirs,
+    `${keepMine}…`,
     "Compare",
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
