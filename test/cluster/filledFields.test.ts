@@ -119,7 +119,7 @@ test.concurrent("an upgrade that ends the injection is told to force once, but n
   );
   const line = `${upgrade} --set certManager=false`;
   const { stdout, code } = await project.runResolve(`--yes -- helm ${line}`);
-  expect(stdout).toMatch(/\[keep-mine\] .*--force-conflicts \(recommended\)/);
+  expect(stdout).toMatch(/\[keep-mine\] .*--force-conflicts; the live value is lost \(recommended\)/);
   expect(stdout).not.toContain("comes up again at their next write");
   expect(code).toBe(1);
   await project.helm(`${line} --force-conflicts`);

@@ -91,7 +91,7 @@ test.concurrent("a conflict does not keep Helm from applying the other objects",
   expect(await project.kubectl("get deployment app -o jsonpath={..image}")).toBe("example.com/app:2");
 });
 
-test.concurrent("a CRD's conflicts are one row, and --skip-crds names the CRD that it leaves out", async () => {
+test.concurrent("a CRD's conflicts keep their values, and --skip-crds names the CRD that it leaves out", async () => {
   const project = createHelmProject(sharedServer(), "helm4");
   const group = `g${randomUUID().slice(0, 8)}.example.test`;
   const define = (kind: string, channel: string): string => {
@@ -115,7 +115,8 @@ spec:
   await project.kubectl("apply -f standard.yaml");
   const flags = " --install --create-namespace";
   const plan = (await printPlan(project, flags)).replace(/\s+/g, " ");
-  expect(plan).toContain(`CRD routes.${group} ✗ 2 fields`);
+  expect(plan).toContain(`CRD routes.${group} ✗ annotations.channel standard → experimental`);
+  expect(plan).toContain("✗ versions conflicts with kubectl apply");
   expect(plan).toContain(`which leaves rules.${group} uninstalled`);
   expect(await printPlan(project, `${flags} --skip-crds`)).toContain(`--skip-crds leaves rules.${group} uninstalled`);
   await project.helm(`${upgrade}${flags} --skip-crds`);

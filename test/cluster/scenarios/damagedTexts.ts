@@ -193,12 +193,11 @@ export const damagedTexts: readonly DamagedText[] = [
     edit: ["<b>1", "<b>2"],
   },
   {
-    name: "an escaped variable keeps its escape",
+    name: "an escaped variable is not overwritten",
     manifest: `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: NAME\ndata:\n  run: |\n    cd $\${HOME_DIR}\n    sleep 1\n`,
     changes: { "/data/run": `cd \${HOME_DIR}\nsleep 2\n` },
     line: "run",
-    title: /^Take theirs/,
-    edit: ["sleep 1", "sleep 2"],
+    title: /^Take theirs: the file has a placeholder there/,
   },
   {
     name: "the removal of all fields keeps the value of a |+ text",
