@@ -165,16 +165,22 @@ export const run: () => Promise<void> = suite({
 
   "solving one old conflict counts none of the others as mine": async () => {
     const document = await open("plain/policy.yaml");
+    const original = document.getText();
     await shows(statusItem, "not connected");
     void executeCommand("fieldOwnership.connect");
     await agreeToConnect("admin");
     await showsStatus(/1 apply conflict/);
     await chooseQuickFix(document, "ingress", takeTheirs, "day-old-conflict");
+    // Their rule may allow more access, so the review asks first.
+    await showsChosen("ingress", takeTheirs);
+    await acceptReview("Save");
     await shows(treeRow, "3 old problems in cart.yaml");
     await showsStatus(/no change/);
     await hides(badge, "");
     await settle(document);
     await picture("day-old-conflict-solved");
+    await writeFile("plain/policy.yaml", original);
+    await showsStatus(/1 apply conflict/);
   },
 
   "merged items follow the style of their neighbours": async () => {
