@@ -8,7 +8,13 @@ import { verdictsOfChanges } from "../../../shared/ownership/model/finding.ts";
 import { needsRelease } from "../../../shared/ownership/model/nextStep.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { countActions, describeOutOfScope, getVerdict, listFindings } from "../../unit/plan/public.ts";
+import {
+  countActions,
+  countDeletionGaps,
+  describeOutOfScope,
+  getVerdict,
+  listFindings,
+} from "../../unit/plan/public.ts";
 import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import type { DisputedField } from "./choices.ts";
@@ -44,7 +50,7 @@ export function judgeResult(
   const leftOutFields = plans.flatMap(listLeftOutFields);
   const { counts, doubtCount } = getVerdict(plans);
   // Unknown deletions keep the result from being certain, but they cannot hide a contested field.
-  const deletionGapCount = plans.flatMap(({ gaps }) => gaps.filter(({ isAboutDeletions }) => isAboutDeletions)).length;
+  const deletionGapCount = countDeletionGaps(plans);
   const isAccepted =
     isComplete && areChoicesCompatible && otherErrorCount + refusedObjects.length === 0 && plans.every(isPlanAccepted);
   return {

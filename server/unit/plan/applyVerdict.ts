@@ -146,7 +146,7 @@ function speaksOfThisApply({ severity, isDeferred }: PlanFinding): boolean {
   return severity !== "hint" && !isDeferred;
 }
 
-function countDeletionGaps(plans: readonly Plan[]): number {
+export function countDeletionGaps(plans: readonly Plan[]): number {
   return plans.flatMap(({ gaps }) => gaps.filter(({ isAboutDeletions }) => isAboutDeletions)).length;
 }
 

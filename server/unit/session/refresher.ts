@@ -68,9 +68,10 @@ export function createRefresher(
       renderings?.forgetRenderings();
     }
     if (await discoverUnits()) await refreshFilesFromDisk();
-    // A newly found kustomization may be outside the folders scanned so far.
+    // Read before the refresh, which does not see a file that is closed while it runs.
     const mayEvict = isEvictionDue;
     isEvictionDue = false;
+    // A newly found kustomization may be outside the folders scanned so far.
     if (await builds.refresh()) await refreshFilesFromDisk();
     if (mayEvict) evictUnusedObjects(sources);
     sources.openReleases?.evictClosed();

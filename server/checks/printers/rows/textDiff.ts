@@ -74,7 +74,7 @@ export function addTextDiff(draft: DiffDraft, versions: TextVersions, { indentat
   }
 }
 
-function withoutReturn(line: string): string {
+export function withoutReturn(line: string): string {
   return line.replace(/\r$/, "");
 }
 

@@ -16,7 +16,7 @@ import { isTooLargeToSplit } from "../../../../shared/hunks/hunks.ts";
 import { findIdentity } from "../../../../shared/hunks/itemIdentity.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
 import { type DiffDraft, type RowLine, zipLines } from "./rowDiff.ts";
-import { addTextDiff, type DiffPlace, splitLines } from "./textDiff.ts";
+import { addTextDiff, type DiffPlace, splitLines, withoutReturn } from "./textDiff.ts";
 import {
   itemNameKeys,
   printBesideKey,
@@ -93,7 +93,7 @@ function addReplacement(
   print: (value: Value) => readonly string[],
 ): void {
   const toLines = (value: Value | undefined, sign: RowLine["sign"]): readonly RowLine[] =>
-    value === undefined ? [] : print(value).map((text) => ({ sign, text: indentation + text.replace(/\r$/, "") }));
+    value === undefined ? [] : print(value).map((text) => ({ sign, text: indentation + withoutReturn(text) }));
   const removed = toLines(versions.before, "-");
   const added = toLines(versions.after, "+");
   for (const line of [...removed, ...added]) draft.lines.push(line);

@@ -7,7 +7,7 @@ import type { Secrets } from "../../../../shared/masking/hiddenValues.ts";
 import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import type { RenderedObject } from "../model.ts";
 import type { HelmInputs } from "./model.ts";
-import { type FlagAssignment, listFlagAssignments } from "./valueFlags.ts";
+import { type FlagAssignment, listFlagAssignments, readAssignmentKey } from "./valueFlags.ts";
 
 export function findChartSecrets(
   { release, layers }: Pick<HelmInputs, "release" | "layers">,
@@ -31,9 +31,10 @@ export function findChartSecrets(
 const maxDepth = 32;
 
 /** Puts a flag's value under its keys. The indexes of lists are left out, since they name nothing. */
-function toValues({ flag, keys, source, text, value }: FlagAssignment): Value {
+function toValues(assignment: FlagAssignment): Value {
+  const { flag, keys, text, value } = assignment;
   const assigned = value ?? (flag === "--set-json" ? parseJson(text).value : text.replace(/^\{|\}$/g, "").split(","));
-  const name = keys.length === 0 ? "" : source.slice(0, source.indexOf("="));
+  const name = keys.length === 0 ? "" : readAssignmentKey(assignment);
   const allKeys = name.split(/(?<!\\)\.|\[\d+\]/).filter((key) => key !== "");
   return allKeys.slice(-maxDepth).reduceRight<Value>((child, key) => new Map([[key, child]]), assigned);
 }

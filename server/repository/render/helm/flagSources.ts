@@ -9,7 +9,7 @@ import { isCollection, type Value } from "../../../../shared/fieldpath/value.ts"
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
 import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { FieldSource, FlagSource } from "../model.ts";
-import { type FlagAssignment, findFlagAssignment, listFlagAssignments } from "./valueFlags.ts";
+import { type FlagAssignment, findFlagAssignment, listFlagAssignments, readAssignmentKey } from "./valueFlags.ts";
 import { canReplaceWithSentinel, hasVersionOrTagKey } from "./valueSentinels.ts";
 
 export interface FlagSentinel {
@@ -35,16 +35,12 @@ export function createFlagSentinels(flags: readonly string[]): readonly FlagSent
         : `ownflag${number}z`;
       const sentinel = typeof value === "number" ? number : stringSentinel;
       const argument = flag === "--set-json" ? JSON.stringify(sentinel) : sentinel;
-      return { assignment, text: String(number), word: `${flag}=${readKey(assignment)}=${argument}` };
+      return { assignment, text: String(number), word: `${flag}=${readAssignmentKey(assignment)}=${argument}` };
     });
 }
 
-function readKey({ source }: FlagAssignment): string {
-  return source.slice(0, source.indexOf("="));
-}
-
 function nameFlag(assignment: FlagAssignment): string {
-  return assignment.keys.length === 0 ? assignment.flag : `${assignment.flag} ${readKey(assignment)}`;
+  return assignment.keys.length === 0 ? assignment.flag : `${assignment.flag} ${readAssignmentKey(assignment)}`;
 }
 
 /** Adds `flags` to the sources of an object. `tracedObject` is its counterpart in the run with the sentinels. */

@@ -22,6 +22,11 @@ export interface FlagAssignment {
   readonly value: Value | undefined;
 }
 
+/** The key as it is written, with its escapes and list indexes. */
+export function readAssignmentKey({ source }: FlagAssignment): string {
+  return source.slice(0, source.indexOf("="));
+}
+
 /** Each of `flags` has the form `--set=ARGUMENT`. */
 export function listFlagAssignments(flags: readonly string[]): readonly FlagAssignment[] {
   return flags.flatMap((word): readonly FlagAssignment[] => {
