@@ -13,7 +13,7 @@ const foundation = [
 const belowFrontEnds = [
   "shared/",
   "node:",
-  ...["io", "checks", "repository", "unit", "commit"].map((group) => `server/${group}/`),
+  ...["io", "checks", "desiredState", "unit", "commit"].map((group) => `server/${group}/`),
 ];
 
 /** The folders of `shared/ownership`, from the bottom. Each may import those before it. */
@@ -71,9 +71,9 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/settings.ts": [],
   "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/"],
   ...Object.fromEntries(checksLayers.map((layer, index) => [layer, [...belowChecks, ...checksLayers.slice(0, index)]])),
-  "server/repository/": [...foundation, "server/checks/"],
-  "server/unit/": [...foundation, "server/checks/", "server/repository/"],
-  "server/commit/": [...foundation, "server/checks/", "server/repository/", "server/unit/"],
+  "server/desiredState/": [...foundation, "server/checks/"],
+  "server/unit/": [...foundation, "server/checks/", "server/desiredState/"],
+  "server/commit/": [...foundation, "server/checks/", "server/desiredState/", "server/unit/"],
   "server/editor/": [...belowFrontEnds, "vscode-languageserver", "vscode-languageserver-textdocument", "unbash"],
   "server/cli/": [...belowFrontEnds, "@clack/core", "diff"],
   "client/": [
@@ -149,9 +149,9 @@ test("a group imports only the public files of other groups, and each public fil
   expect([...publicFiles].filter((file) => !crossings.some(({ imported }) => imported === file))).toEqual([]);
 });
 
-test("only server/repository/deployers imports from the folders of Flux, Argo CD and helmfile", () => {
+test("only server/desiredState/deployers imports from the folders of Flux, Argo CD and helmfile", () => {
   const outsideImports = sources
-    .filter((file) => !file.startsWith("server/repository/deployers/"))
+    .filter((file) => !file.startsWith("server/desiredState/deployers/"))
     .flatMap((file) =>
       importsOf(file)
         .filter((imported) => /^server\/repository\/deployers\/(?:flux|argo|helmfile)\//.test(imported))
@@ -177,12 +177,12 @@ function createToolBranchPattern(): RegExp {
   return new RegExp(branches.join("|"));
 }
 
-test("only the listed files outside server/repository/deployers depend on a particular tool", () => {
+test("only the listed files outside server/desiredState/deployers depend on a particular tool", () => {
   const pattern = createToolBranchPattern();
   const readCode = (file: string): string =>
     readFileSync(path.join(root, file), "utf8").replace(/^\s*(?:\/\/|\/?\*).*$/gm, "");
   const branching = sources.filter(
-    (file) => !file.startsWith("server/repository/deployers/") && pattern.test(readCode(file)),
+    (file) => !file.startsWith("server/desiredState/deployers/") && pattern.test(readCode(file)),
   );
   expect(branching.toSorted()).toEqual([...new Set(Object.values(toolBranchesByReason).flat())].toSorted());
 });

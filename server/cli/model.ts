@@ -1,10 +1,10 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
 import type { ToolFlag } from "../../shared/deployCommand/command.ts";
+import type { ApplyUnit } from "../desiredState/deployers/public.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import type { RemoteSource } from "../io/remoteSources/public.ts";
-import type { ApplyUnit } from "../repository/deployers/public.ts";
 import type { Hidden } from "../unit/hiding/public.ts";
 import { getRunVerdict, listReasonsNotChecked, listSentObjects } from "../unit/plan/public.ts";
 import type { ChangedFile, Plan } from "../unit/types/public.ts";

@@ -6,8 +6,8 @@
 
 import { readInputs } from "../../server/cli/inputs/inputs.ts";
 import { openUnitTree } from "../../server/commit/selection/openUnitTree.ts";
+import { createCatalog } from "../../server/desiredState/catalog/catalog.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
-import { createCatalog } from "../../server/repository/catalog/catalog.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { defaultSettings } from "../../shared/settings.ts";
 import { groupBy } from "../../shared/util/collections.ts";

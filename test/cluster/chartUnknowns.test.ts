@@ -2,9 +2,9 @@
 import { spawnSync } from "node:child_process";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
-import type { Release } from "../../server/repository/render/helm/release.ts";
-import { createChartRenderer } from "../../server/repository/render/helm/renderer.ts";
-import type { Rendering } from "../../server/repository/render/model.ts";
+import type { Release } from "../../server/desiredState/render/helm/release.ts";
+import { createChartRenderer } from "../../server/desiredState/render/helm/renderer.ts";
+import type { Rendering } from "../../server/desiredState/render/model.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment, startHttpServer } from "../support/remoteSources.ts";
 

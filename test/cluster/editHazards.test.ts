@@ -6,10 +6,10 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, onTestFinished, test } from "vitest";
+import { flagValuesName } from "../../server/desiredState/render/renderer.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
-import { flagValuesName } from "../../server/repository/render/renderer.ts";
 import { listEditedTexts } from "../../server/unit/edits/change.ts";
 import type { PendingChange } from "../../server/unit/edits/goals/fieldChange.ts";
 import type { Hazard } from "../../server/unit/edits/judge/policy.ts";

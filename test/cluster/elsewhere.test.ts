@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import { expect, inject, test, vi } from "vitest";
-import { createKustomizeRenderer } from "../../server/repository/render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../../server/desiredState/render/kustomize/renderer.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";

@@ -5,8 +5,8 @@
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test, vi } from "vitest";
+import { createCatalog } from "../../server/desiredState/catalog/catalog.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
-import { createCatalog } from "../../server/repository/catalog/catalog.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";

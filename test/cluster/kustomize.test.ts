@@ -7,8 +7,8 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
-import { createKustomizeRenderer } from "../../server/repository/render/kustomize/renderer.ts";
-import type { FieldSource, RenderedObject } from "../../server/repository/render/model.ts";
+import { createKustomizeRenderer } from "../../server/desiredState/render/kustomize/renderer.ts";
+import type { FieldSource, RenderedObject } from "../../server/desiredState/render/model.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";

@@ -8,7 +8,7 @@
 import path from "node:path";
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
-import { createKustomizeRenderer } from "../../server/repository/render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../../server/desiredState/render/kustomize/renderer.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";

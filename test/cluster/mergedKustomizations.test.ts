@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
-import { createKustomizeRenderer } from "../../server/repository/render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../../server/desiredState/render/kustomize/renderer.ts";
 import { folderWith } from "../support/folder.ts";
 import { mutateTree, mutationLists } from "./mutatedKustomizations.ts";
 

@@ -9,13 +9,13 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { createCatalog } from "../../server/desiredState/catalog/catalog.ts";
+import { listKustomizationFiles } from "../../server/desiredState/catalog/renderings.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { createSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
-import { createCatalog } from "../../server/repository/catalog/catalog.ts";
-import { listKustomizationFiles } from "../../server/repository/catalog/renderings.ts";
 import type { FileFinding } from "../../server/unit/types/findings.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";

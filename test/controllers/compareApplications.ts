@@ -1,7 +1,7 @@
 /**
  * Compares the verdict that we give each Argo CD Application, and each ApplicationSet, with what the controllers did.
  */
-import type { UnitDecision } from "../../server/repository/deployers/deployer.ts";
+import type { UnitDecision } from "../../server/desiredState/deployers/deployer.ts";
 import { listFindings, willUnitFail } from "../../server/unit/plan/summary.ts";
 import type { PlanFinding } from "../../server/unit/types/findings.ts";
 import type { Plan } from "../../server/unit/types/plan.ts";

@@ -1,6 +1,6 @@
 /** Renders the kustomization or the chart in a folder as a trusted workspace would, for the tests to watch. */
-import { createChartRenderer } from "../../server/repository/render/helm/renderer.ts";
-import { createKustomizeRenderer } from "../../server/repository/render/kustomize/renderer.ts";
+import { createChartRenderer } from "../../server/desiredState/render/helm/renderer.ts";
+import { createKustomizeRenderer } from "../../server/desiredState/render/kustomize/renderer.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 
 const [, , folder = "", top = "", maxMs = "", program = "kubectl"] = process.argv;

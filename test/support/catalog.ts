@@ -1,10 +1,10 @@
 /** A catalog over a repository of these files, with all of them indexed. */
 import path from "node:path";
+import { type CatalogOptions, createCatalog } from "../../server/desiredState/catalog/catalog.ts";
+import type { DiscoveryContext, UnitCatalog } from "../../server/desiredState/catalog/model.ts";
+import type { RenderedUnit } from "../../server/desiredState/catalog/renderings.ts";
+import type { ApplyUnit } from "../../server/desiredState/deployers/applyUnit.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
-import { type CatalogOptions, createCatalog } from "../../server/repository/catalog/catalog.ts";
-import type { DiscoveryContext, UnitCatalog } from "../../server/repository/catalog/model.ts";
-import type { RenderedUnit } from "../../server/repository/catalog/renderings.ts";
-import type { ApplyUnit } from "../../server/repository/deployers/applyUnit.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { folderWith } from "./folder.ts";
 

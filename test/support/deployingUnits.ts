@@ -1,4 +1,4 @@
-import { type DeployerRecords, listDeployingUnits } from "../../server/repository/deployers/deployingUnits.ts";
+import { type DeployerRecords, listDeployingUnits } from "../../server/desiredState/deployers/deployingUnits.ts";
 import type { DeployingUnit } from "../../shared/ownership/model/origin.ts";
 import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";
 

@@ -29,8 +29,8 @@
  * metadata.namespace gets a default.
  */
 
-import { findOtherTrackingUnit } from "../../server/repository/deployers/otherUnit.ts";
-import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/repository/deployers/policy.ts";
+import { findOtherTrackingUnit } from "../../server/desiredState/deployers/otherUnit.ts";
+import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/desiredState/deployers/policy.ts";
 import { findReinstall } from "../../server/unit/analysis/reinstalls.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";

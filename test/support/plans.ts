@@ -1,7 +1,7 @@
 /** Plans as tests read them. */
 
+import { createFilesUnit } from "../../server/desiredState/deployers/applyUnit.ts";
 import type { Session } from "../../server/editor/session/model.ts";
-import { createFilesUnit } from "../../server/repository/deployers/applyUnit.ts";
 import { summarizeOutcome } from "../../server/unit/analysis/objectOutcome.ts";
 import { assemblePlan } from "../../server/unit/plan/fragment.ts";
 import { listSentObjects, listSkippedInputs } from "../../server/unit/plan/summary.ts";

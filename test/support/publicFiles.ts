@@ -21,7 +21,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "remoteSources/public.ts",
   ],
   checks: ["fixes/public.ts", "hovers/public.ts", "printers/public.ts", "resolutions/public.ts", "rules/public.ts"],
-  repository: ["catalog/public.ts", "deployers/public.ts", "render/public.ts"],
+  desiredState: ["catalog/public.ts", "deployers/public.ts", "render/public.ts"],
   unit: [
     "analysis/public.ts",
     "builds/public.ts",

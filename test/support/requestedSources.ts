@@ -1,5 +1,5 @@
+import type { Rendering } from "../../server/desiredState/render/model.ts";
 import type { RemoteSource } from "../../server/io/remoteSources/model.ts";
-import type { Rendering } from "../../server/repository/render/model.ts";
 import { openCatalog } from "./catalog.ts";
 
 /**

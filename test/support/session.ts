@@ -1,11 +1,11 @@
 /** A session on a folder of its own, offline unless a cluster is given. */
 import path from "node:path";
+import { createCatalog } from "../../server/desiredState/catalog/catalog.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { createSession } from "../../server/editor/session/openSession.ts";
 import type { Cluster, Log } from "../../server/io/cluster/ports.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
-import { createCatalog } from "../../server/repository/catalog/catalog.ts";
 import { folderWith } from "./folder.ts";
 
 export interface SessionFixture {

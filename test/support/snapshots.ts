@@ -2,8 +2,8 @@
  * Snapshots for tests: a manifest's text and a live object, put together as the session does, without files or cluster.
  */
 
-import type { DeployerConfig } from "../../server/repository/deployers/deployer.ts";
-import { resolveApplyPolicy } from "../../server/repository/deployers/policy.ts";
+import type { DeployerConfig } from "../../server/desiredState/deployers/deployer.ts";
+import { resolveApplyPolicy } from "../../server/desiredState/deployers/policy.ts";
 import { getResetFields } from "../../shared/apply/resetFields.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";

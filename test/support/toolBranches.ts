@@ -1,5 +1,5 @@
 /**
- * The code outside server/repository/deployers that may depend on a particular tool, by reason. architecture.test.ts
+ * The code outside server/desiredState/deployers that may depend on a particular tool, by reason. architecture.test.ts
  * fails for any other file that does, and for an entry that no longer does. Before adding one, try `ToolProfile`,
  * `Deployer` or `ApplyPolicy`.
  */
@@ -29,8 +29,8 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
   "A tool's error text is read or printed.": ["server/cli/reports/textReport.ts"],
   "A temporary file is recognized by the name that its tool gives it.": ["server/editor/kubectlEdit/editFiles.ts"],
   "A program is run with its own arguments.": [
-    "server/repository/render/kustomize/runKustomize.ts",
-    "server/repository/render/runIsolated.ts",
+    "server/desiredState/render/kustomize/runKustomize.ts",
+    "server/desiredState/render/runIsolated.ts",
   ],
   "File names and version ranges are needed in server/io, which lies below the deployers.": [
     "server/io/files/inputNames.ts",

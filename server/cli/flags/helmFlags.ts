@@ -6,9 +6,9 @@
 import type { GivenFlag, HelmFields } from "../../../shared/deployCommand/command.ts";
 import { listFlagsWithEffect, readHelmFields } from "../../../shared/deployCommand/fields.ts";
 import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
+import { listSetFlags, toSkipOptions } from "../../desiredState/deployers/public.ts";
+import { splitDottedKeys } from "../../desiredState/render/public.ts";
 import { findPostRendererFolder } from "../../io/files/public.ts";
-import { listSetFlags, toSkipOptions } from "../../repository/deployers/public.ts";
-import { splitDottedKeys } from "../../repository/render/public.ts";
 import type { ChartFlags, ReleaseOptions } from "./arguments.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 

@@ -1,8 +1,8 @@
 /** Turns the value of a flag such as `-f` into paths, by its commas and its wildcards. */
 
 import path from "node:path";
+import { parsePathGlob } from "../../desiredState/deployers/public.ts";
 import { listFolder, pathExistsSync } from "../../io/files/public.ts";
-import { parsePathGlob } from "../../repository/deployers/public.ts";
 
 const wildcardPattern = /[*?[]/;
 export const separatorPattern: string | RegExp = path.sep === "/" ? "/" : /[\\/]/;

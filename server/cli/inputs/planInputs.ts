@@ -7,10 +7,10 @@ import { buildFails } from "../../checks/rules/public.ts";
 import { openOwnershipService } from "../../commit/planner/public.ts";
 import { isInShard } from "../../commit/selection/shards.ts";
 import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
+import type { RenderCaches } from "../../desiredState/catalog/public.ts";
+import { describeOnlyRelease, getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } from "../../io/files/public.ts";
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
-import type { RenderCaches } from "../../repository/catalog/public.ts";
-import { describeOnlyRelease, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { type Hidden, hidePlan } from "../../unit/hiding/public.ts";
 import {
   countActions,

@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { createRefusedFileUnit } from "../../desiredState/catalog/public.ts";
 import {
   findInputRefusal,
   findReadRefusal,
@@ -12,7 +13,6 @@ import {
   type ReadRefusal,
   type Revision,
 } from "../../io/files/public.ts";
-import { createRefusedFileUnit } from "../../repository/catalog/public.ts";
 import { assemblePlan, createUnrenderedGap, listFindings } from "../../unit/plan/public.ts";
 import type { InputFileText, Plan } from "../../unit/types/public.ts";
 import type { CliEnvironment } from "../model.ts";

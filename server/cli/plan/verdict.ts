@@ -2,7 +2,7 @@
 
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { getToolProfile } from "../../repository/deployers/public.ts";
+import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import {
   type ApplyVerdict,
   describeDataLoss,

@@ -7,8 +7,8 @@ import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import { composeMessageWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import type { NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
 import { getDisplayName, toSlashes } from "../../io/files/public.ts";
-import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
 import {
   describeOtherClusters,
   describeOutOfScope,

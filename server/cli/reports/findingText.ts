@@ -14,7 +14,7 @@ import { formatObjectKey, formatShortFieldPath, oldErrorNote } from "../../../sh
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
-import type { SourceLocation } from "../../repository/deployers/public.ts";
+import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import type { HiddenFinding } from "../../unit/hiding/public.ts";
 import { describeUnit, type FindingOccurrence, getSubject } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding } from "../../unit/types/public.ts";

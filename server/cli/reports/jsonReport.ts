@@ -11,8 +11,8 @@ import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
+import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "../../repository/deployers/public.ts";
 import type { Hidden } from "../../unit/hiding/public.ts";
 import {
   type ActionCounts,

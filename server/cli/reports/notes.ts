@@ -14,7 +14,7 @@ import {
 import { groupBy } from "../../../shared/util/collections.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
 import { unknownKind } from "../../checks/rules/public.ts";
-import { getToolProfile } from "../../repository/deployers/public.ts";
+import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import {
   describeOtherClusters,
   estimatedRemovalsNote,

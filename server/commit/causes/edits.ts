@@ -10,8 +10,14 @@ import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
-import { fieldAt, parseLocatedObjects } from "../../repository/deployers/public.ts";
-import { getFields, type LocatedValue, listItems, locateValue, parseIfValid } from "../../repository/render/public.ts";
+import { fieldAt, parseLocatedObjects } from "../../desiredState/deployers/public.ts";
+import {
+  getFields,
+  type LocatedValue,
+  listItems,
+  locateValue,
+  parseIfValid,
+} from "../../desiredState/render/public.ts";
 
 /** A value that was added, changed or removed. Its values may be secret: they are compared, and never shown. */
 export interface Edit {

@@ -7,16 +7,16 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { mayBeSecretEdit } from "../../../shared/masking/codeFrames.ts";
 import { collectReachable, getOrCompute } from "../../../shared/util/collections.ts";
 import { removesObject } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { listFolderAndAncestors, toSlashes } from "../../io/files/public.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
+import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   getObjectId,
   listValueSources,
   type ObjectId,
   type SourceLocation,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { listFolderAndAncestors, toSlashes } from "../../io/files/public.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { listIncludingFolders, type Sides } from "../changes/changedInputs.ts";
 import type { FormerTexts } from "../placement/unitEvidence.ts";

@@ -5,8 +5,8 @@ import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { losesClaims } from "../../checks/rules/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { isWithin } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type {
   FixStep,
   KeepFix,

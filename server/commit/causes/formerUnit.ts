@@ -1,9 +1,9 @@
 /** Renders a unit of the base, to learn its files and where each object came from. */
 
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 
 /** A unit as the base revision renders it. File paths are translated to those of the working tree. */

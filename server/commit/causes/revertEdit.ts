@@ -13,7 +13,7 @@ import {
   withValueAtKeyPath,
 } from "../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../shared/manifest/writeValues.ts";
-import { getFields, type LocatedValue, listItems, locateValue } from "../../repository/render/public.ts";
+import { getFields, type LocatedValue, listItems, locateValue } from "../../desiredState/render/public.ts";
 import { type Edit, parseDocuments } from "./edits.ts";
 import {
   deleteEntry,

@@ -9,6 +9,11 @@ import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import {
+  type ApplyUnit,
+  getRepositoryRelativeName,
+  type NotCheckedReason,
+} from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   couldBeDeploymentInput,
@@ -18,7 +23,6 @@ import {
   readTextFile,
   toMountPath,
 } from "../../io/files/public.ts";
-import { type ApplyUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import { willUnitFail } from "../../unit/plan/public.ts";
 import type { ChangedFile, FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";

@@ -36,9 +36,9 @@
 import path from "node:path";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { createDeclaredUnit, listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, getSettingsObjectKeys, getToolProfile } from "../../desiredState/deployers/public.ts";
 import { formatKindNamespaceName, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import { createDeclaredUnit, listUnitAndAncestors } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, getSettingsObjectKeys, getToolProfile } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "./changedInputs.ts";

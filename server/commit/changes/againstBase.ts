@@ -5,7 +5,6 @@
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
 import {
   type ApplyUnit,
   describeController,
@@ -13,7 +12,8 @@ import {
   getRepositoryRelativeName,
   getToolProfile,
   indexObjectKeys,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";
 import {
   findOldErrors,

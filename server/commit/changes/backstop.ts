@@ -10,7 +10,7 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { ignoredEdit } from "../../checks/rules/public.ts";
-import { getObjectId, getToolProfile, locateFileStart, startsNothing } from "../../repository/deployers/public.ts";
+import { getObjectId, getToolProfile, locateFileStart, startsNothing } from "../../desiredState/deployers/public.ts";
 import type { Plan, PlannedObject, UnappliedChange } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";
 import type { ObjectDifference, ObjectVersion, ObjectVersions } from "./objectVersions.ts";

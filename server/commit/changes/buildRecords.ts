@@ -1,7 +1,7 @@
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { getOrCompute, groupByEachKey } from "../../../shared/util/collections.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
 import { createPathLister, type Sides } from "./changedInputs.ts";
 import { type ObjectVersions, pairObjects } from "./objectVersions.ts";

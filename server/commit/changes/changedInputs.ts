@@ -11,6 +11,7 @@ import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { type ApplyUnit, hasKustomization } from "../../desiredState/deployers/public.ts";
 import {
   choosePostRendererFolder,
   findStats,
@@ -24,7 +25,6 @@ import {
   toMountPath,
   toWorkingTreePath,
 } from "../../io/files/public.ts";
-import { type ApplyUnit, hasKustomization } from "../../repository/deployers/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 
 /** The two sides of a change. Unless stated otherwise, paths are those of the working tree. */

@@ -3,9 +3,9 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { randomInputName } from "../../../shared/ownership/model/renderFacts.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import type { RenderedObject, Rendering } from "../../desiredState/render/public.ts";
 import { type Revision, toMountPath } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import type { RenderedObject, Rendering } from "../../repository/render/public.ts";
 import { isRenderedFrom } from "./renderedFiles.ts";
 
 /** Whether the two renderings would give different plans. */

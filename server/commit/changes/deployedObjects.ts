@@ -6,9 +6,9 @@
 import { mergeValues, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { uniqueById } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, isSyncHook } from "../../repository/deployers/public.ts";
-import { type DeclaredRelease, type Release, toDeclaredRelease } from "../../repository/render/public.ts";
+import { uniqueById } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, isSyncHook } from "../../desiredState/deployers/public.ts";
+import { type DeclaredRelease, type Release, toDeclaredRelease } from "../../desiredState/render/public.ts";
 import { buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
 import { listMissingObjects } from "../simulation/baseGaps.ts";
 import { type ObjectVersion, toVersion } from "./objectVersions.ts";

@@ -4,6 +4,7 @@
  */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import {
   findMatchingFiles,
   hasDocumentationName,
@@ -12,7 +13,6 @@ import {
   pathExists,
   readTextWithin,
 } from "../../io/files/public.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { listIncludingFolders, type Sides } from "./changedInputs.ts";
 
 /** Lists the changed documentation, except files that a kustomization includes or that a chart may read by `.Files`. */

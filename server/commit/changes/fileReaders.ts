@@ -2,14 +2,14 @@
 
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy, groupByEachKey } from "../../../shared/util/collections.ts";
-import { listFolderAndAncestors, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import { uniqueById } from "../../repository/catalog/public.ts";
+import { uniqueById } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   getRepositoryRelativeName,
   getToolProfile,
   parseSlashMatchingGlob,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { listFolderAndAncestors, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { isManifest } from "./buildRecords.ts";

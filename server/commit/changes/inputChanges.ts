@@ -12,10 +12,10 @@ import {
   outlineTemplate,
   outlineValues,
 } from "../../../shared/masking/outlines.ts";
+import { getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
+import { locateWholeFile, parseLocatedDocuments } from "../../desiredState/render/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin, readTextWithin, toComparableText, toMountPath } from "../../io/files/public.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
-import { locateWholeFile, parseLocatedDocuments } from "../../repository/render/public.ts";
 import type { InputChange, Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { BuildRecords } from "./buildRecords.ts";
 import { listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";

@@ -4,8 +4,8 @@
  * changed.
  */
 import { memoize } from "../../../shared/util/collections.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { ApplyDeclaration } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { BuiltUnit } from "../selection/unitTree.ts";
 import { createFileClosure, hasChangedInput, type LoadTexts, type Sides } from "./changedInputs.ts";
 import { isPartlyKnown } from "./compareBuilds.ts";

@@ -2,8 +2,8 @@
 
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { groupByEachKey } from "../../../shared/util/collections.ts";
+import { type ApplyUnit, getToolProfile } from "../../desiredState/deployers/public.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";

@@ -5,8 +5,8 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { formatKindAndName, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { areOtherEnvironments, createRootFinder, getDestinationId, looksSetAside } from "../placement/environments.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";

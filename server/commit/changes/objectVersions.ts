@@ -16,12 +16,12 @@ import { hasSecretKindLine, maskSecret } from "../../../shared/masking/maskSecre
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, getObjectId, isSyncHook, type ObjectId } from "../../desiredState/deployers/public.ts";
+import { gapCauseByRefusalCode } from "../../desiredState/render/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, getObjectId, isSyncHook, type ObjectId } from "../../repository/deployers/public.ts";
-import { gapCauseByRefusalCode } from "../../repository/render/public.ts";
 import type { BuiltUnit, UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 import { listChangedReferences, listChangedVariables, usesVariable } from "./compareBuilds.ts";

@@ -8,6 +8,7 @@ import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
+import { getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import {
   type ApplyDeclaration,
   findMatchingFiles,
@@ -24,7 +25,6 @@ import {
   toMountPath,
   toSlashes,
 } from "../../io/files/public.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { createPathLister, findFixedPart } from "./changedInputs.ts";
 

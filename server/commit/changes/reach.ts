@@ -10,6 +10,8 @@ import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { haveOtherSettings, listProvidingFiles } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, isGenerator, listValueSources, unitDiscoveries } from "../../desiredState/deployers/public.ts";
 import {
   isWithin,
   listFolderAndAncestors,
@@ -18,8 +20,6 @@ import {
   toWorkingTreePath,
   tryReadText,
 } from "../../io/files/public.ts";
-import { haveOtherSettings, listProvidingFiles } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, isGenerator, listValueSources, unitDiscoveries } from "../../repository/deployers/public.ts";
 import {
   createFileClosure,
   type FileClosure,

@@ -1,6 +1,8 @@
 /** Finds the units for which a change of `.field-ownership.yaml` changes a setting. */
 
 import path from "node:path";
+import { getUnitEntryFile } from "../../desiredState/catalog/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import {
   isWithin,
   projectConfigName,
@@ -8,8 +10,6 @@ import {
   toWorkingTreePath,
   type WorkspaceFiles,
 } from "../../io/files/public.ts";
-import { getUnitEntryFile } from "../../repository/catalog/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { listUnitPaths, type Sides } from "./changedInputs.ts";
 
 export function createReconfigurationTest({ head, base, revision }: Sides): (unit: ApplyUnit) => boolean {

@@ -3,9 +3,9 @@
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, listAt, mergeValues, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import { type DeclaredRelease, parseDocumentsIfValid, type ValuesSource } from "../../desiredState/render/public.ts";
 import { isWithin, readTextWithin, toComparableText } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { type DeclaredRelease, parseDocumentsIfValid, type ValuesSource } from "../../repository/render/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { listChangedReferences } from "./compareBuilds.ts";
 

@@ -12,8 +12,6 @@ import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.t
 import type { DataFate } from "../../../shared/ownership/model/data.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { deletionLosesData } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { formatKindAndName, isWithin, toWorkingTreePath } from "../../io/files/public.ts";
 import {
   type ApplyUnit,
   findCascadingDeletion,
@@ -24,7 +22,9 @@ import {
   hasCascadingDeletion,
   listTrackingMetadata,
   resolvePrunedObjects,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { formatKindAndName, isWithin, toWorkingTreePath } from "../../io/files/public.ts";
 import type { ChangedFile } from "../../unit/types/public.ts";
 import { areOtherEnvironments, looksSetAside } from "../placement/environments.ts";
 import { traverseUnits, type UnitTree } from "../selection/unitTree.ts";

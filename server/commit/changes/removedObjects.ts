@@ -12,7 +12,6 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   getIdentityWithoutHash,
   getObjectId,
@@ -21,7 +20,8 @@ import {
   indexObjectKeys,
   resolvePrunedObjects,
   type SourceLocation,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { createObjectFinding, withFinding } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject, RuleSettings, UnappliedChange } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";

@@ -1,7 +1,7 @@
 /** Decides which of the files that a build has loaded can affect its rendered objects. */
 import path from "node:path";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { isWithin, toSlashes } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
 
 const chartPartPattern =
   /^(?:(?:templates|crds|charts)\/|(?:Chart|values|requirements)\.(?:yaml|lock|schema\.json)$|\.helmignore$|\.\.\/)/;

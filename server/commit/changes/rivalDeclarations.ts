@@ -1,7 +1,7 @@
 /**
  * Finds the declarations of one revision that describe the same deployer object, of which a cluster can have only one.
  */
-import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { areOtherEnvironments, createRootFinder, looksSetAside } from "../placement/environments.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { listUnitPaths } from "./changedInputs.ts";

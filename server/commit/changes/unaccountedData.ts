@@ -10,8 +10,6 @@ import { isDataLoss } from "../../../shared/ownership/consequences/data/judgeDel
 import type { DataFate } from "../../../shared/ownership/model/data.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { deletionLosesData, findAbandonedClaims } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { toWorkingTreePath } from "../../io/files/public.ts";
 import {
   type ApplyUnit,
   findGeneration,
@@ -22,7 +20,9 @@ import {
   locateFileStart,
   resolvePrunedObjects,
   type SourceLocation,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { toWorkingTreePath } from "../../io/files/public.ts";
 import {
   assemblePlan,
   createSourceTexts,

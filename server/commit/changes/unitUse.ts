@@ -3,9 +3,9 @@
  * about.
  */
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { getUnitEntryFile } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, getToolProfile } from "../../desiredState/deployers/public.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import { getUnitEntryFile } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { FileClosure, Sides } from "./changedInputs.ts";
 import { deploySame, getClusterIdentity } from "./namesakes.ts";

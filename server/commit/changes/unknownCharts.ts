@@ -13,9 +13,9 @@ import { composeAdvice, type FindingStatement, rewordFinding } from "../../../sh
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { capitalize, formatList, lowerFirst } from "../../../shared/util/text.ts";
 import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
+import { findDeployer, getToolProfile, resolvePrunedObjects } from "../../desiredState/deployers/public.ts";
+import { type RenderProblem, startsWithKeys } from "../../desiredState/render/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { findDeployer, getToolProfile, resolvePrunedObjects } from "../../repository/deployers/public.ts";
-import { type RenderProblem, startsWithKeys } from "../../repository/render/public.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";
 import { losesData } from "../../unit/plan/public.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../../unit/types/public.ts";

@@ -4,9 +4,9 @@
  */
 import path from "node:path";
 import { memoize } from "../../../shared/util/collections.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
+import type { RenderProblem } from "../../desiredState/render/public.ts";
 import { toSlashes, toWorkingTreePath, type UnreadableFile } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
-import type { RenderProblem } from "../../repository/render/public.ts";
 import { createFileClosure, hasChangedInput, type LoadTexts, type Sides } from "./changedInputs.ts";
 
 /** Why the base may have applied objects that its rendering does not show. */

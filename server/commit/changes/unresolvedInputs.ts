@@ -3,7 +3,7 @@
  * object up.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import type { Gap, PredictedUnit } from "../../unit/types/public.ts";
 import { listChangedVariables, listUsedVariables } from "./compareBuilds.ts";
 

@@ -9,9 +9,9 @@ import { isMap } from "../../../shared/fieldpath/value.ts";
 import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { unusedValue } from "../../checks/rules/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import type { UnitFindingDraft } from "../../repository/deployers/public.ts";
-import { type GivenValue, type Rendering, startsWithKeys, type ValuesProbe } from "../../repository/render/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import type { UnitFindingDraft } from "../../desiredState/deployers/public.ts";
+import { type GivenValue, type Rendering, startsWithKeys, type ValuesProbe } from "../../desiredState/render/public.ts";
 
 const toId = (keys: readonly string[]): string => keys.join("\n");
 const printObjects = memoize(({ objects }: Rendering): string => objects.map(({ value }) => printJson(value)).join());

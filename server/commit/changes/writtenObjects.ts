@@ -17,8 +17,8 @@ import {
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { isWithin, listFolderAndAncestors, readTextWithin } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";
 import { type ObjectVersion, readWrittenObjects, toVersion } from "./objectVersions.ts";

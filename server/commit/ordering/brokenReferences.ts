@@ -6,8 +6,8 @@
 
 import { isOperated, type OfferedObject, type Target } from "../../../shared/ownership/refusals/references.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { type ApplyUnit, describeController } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { type ApplyUnit, describeController } from "../../repository/deployers/public.ts";
 import { getReferentId, isDeferred, isUncertain, satisfies, withFinding } from "../../unit/plan/public.ts";
 import type { PredictedUnit } from "../../unit/types/public.ts";
 import {

@@ -7,14 +7,14 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { projectRefuses } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { CommitView } from "../../io/files/public.ts";
 import {
   findDeployer,
   getObjectId,
   getSettingsObjectKeys,
   listValueSources,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { CommitView } from "../../io/files/public.ts";
 import { isDeferred, runUnit } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { listDeletedInputs } from "./deletedPrerequisites.ts";

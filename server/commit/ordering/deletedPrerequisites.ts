@@ -1,8 +1,8 @@
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
+import { getObjectId, listValueSources } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId, listValueSources } from "../../repository/deployers/public.ts";
 import { createObjectFinding, getStoredKey, isDeferred, isUncertain, withFinding } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";

@@ -8,7 +8,6 @@
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { removesObject } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type ControllerObject,
   findInputHandling,
@@ -16,7 +15,8 @@ import {
   joinSourcePaths,
   type ObjectId,
   startsNothing,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";
 import { isDeferred, runUnit, withFinding } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";

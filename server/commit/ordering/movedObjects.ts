@@ -3,8 +3,8 @@
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { findDeployer, getObjectId, type ObjectId, startsNothing } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { findDeployer, getObjectId, type ObjectId, startsNothing } from "../../repository/deployers/public.ts";
 import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";

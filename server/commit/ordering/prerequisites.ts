@@ -12,8 +12,8 @@ import { enforceLabel } from "../../../shared/ownership/refusals/admission/podSe
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { type CommitView, formatKindAndName } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { parseChartCrds } from "../../unit/builds/public.ts";
 import { createObjectFinding, getStoredKey, markRefused, runUnit, withFinding } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";

@@ -10,8 +10,8 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatList, lowerFirst, pluralize } from "../../../shared/util/text.ts";
 import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
 import { createFindingAt } from "../../unit/plan/public.ts";
 import type {
   FieldSite,

@@ -4,7 +4,7 @@
  */
 
 import { deferredApply } from "../../checks/rules/public.ts";
-import { startsNothing } from "../../repository/deployers/public.ts";
+import { startsNothing } from "../../desiredState/deployers/public.ts";
 import { isCertainFailure, isDeferred, markUnknown } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { createUnitOrder, describeUnitByKind, getObjectIdInPlan } from "./unitOrder.ts";

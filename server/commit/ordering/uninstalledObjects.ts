@@ -2,7 +2,7 @@
  * Lists the objects that reinstalling a Helm release deletes, for a release whose own plan cannot show them. That
  * happens if its chart is not fetched or does not render.
  */
-import { getObjectId } from "../../repository/deployers/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { getControllerId } from "./unitOrder.ts";
 

@@ -3,9 +3,7 @@
 import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { collectReachable, groupBy, memoize } from "../../../shared/util/collections.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isWithin } from "../../io/files/public.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
+import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   describeController,
@@ -13,7 +11,9 @@ import {
   getObjectId,
   type ObjectId,
   type UnitOrdering,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { isWithin } from "../../io/files/public.ts";
 import { getStoredKey } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 

@@ -1,9 +1,9 @@
 /** Determines which cluster or environment of a repository a unit belongs to. */
 import path from "node:path";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
+import type { UnitCatalog, Workspace } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, findDestination, getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { formatKindNamespaceName } from "../../io/files/public.ts";
-import type { UnitCatalog, Workspace } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, findDestination, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 
 /**
  * Returns a function that lists the folders of a unit's outermost ancestors. Each such folder is assumed to describe

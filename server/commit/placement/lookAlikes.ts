@@ -1,9 +1,9 @@
 /** Tells apart the units of one name whose folders and destinations do not show which cluster each is for. */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { listUnitAndAncestors, type Workspace } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { formatKindAndName } from "../../io/files/public.ts";
-import { listUnitAndAncestors, type Workspace } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { createEnvironmentNamer } from "./environments.ts";
 
 /**

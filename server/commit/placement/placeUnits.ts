@@ -10,8 +10,7 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
-import { LRUCache } from "../../io/caching/lruCache.ts";
-import { getUnitEntryFile, listUnitAndAncestors, matchesOverlay } from "../../repository/catalog/public.ts";
+import { getUnitEntryFile, listUnitAndAncestors, matchesOverlay } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   adviseOnOtherCluster,
@@ -20,7 +19,8 @@ import {
   findDestination,
   type OtherCluster,
   type Placement,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
 import { compareWithRival } from "../../unit/builds/public.ts";
 import { setAside } from "../../unit/plan/public.ts";
 import type { InputFileText, PlanOptions } from "../../unit/types/public.ts";

@@ -4,9 +4,9 @@
  */
 
 import { groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
+import { uniqueById, type Workspace } from "../../desiredState/catalog/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { searchObjectNames } from "../../io/files/public.ts";
-import { uniqueById, type Workspace } from "../../repository/catalog/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { PlannedObject } from "../../unit/types/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 

@@ -5,8 +5,8 @@
 
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { isNoFileError, openRevision, type Revision, readTextFile, toMountPath } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitEvidence } from "../../unit/builds/public.ts";
 import { isForOtherCluster } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";

@@ -1,6 +1,6 @@
 /** The part of a plan that is kept to decide which cluster its unit is for. */
 
-import type { ApplyUnit, Placement } from "../../repository/deployers/public.ts";
+import type { ApplyUnit, Placement } from "../../desiredState/deployers/public.ts";
 import { listFindings, runUnit, toPlan } from "../../unit/plan/public.ts";
 import type { PlannedObject } from "../../unit/types/public.ts";
 import type { PlannedSelection } from "../planner/planSelection.ts";

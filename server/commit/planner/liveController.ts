@@ -1,7 +1,7 @@
 /** Reads a deployer's live object for a unit that has no rendering, and therefore no session that reads it. */
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { getControllerKey } from "../../desiredState/deployers/public.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
-import { getControllerKey } from "../../repository/deployers/public.ts";
 import type { PlanningSession } from "../../unit/types/public.ts";
 
 /**

@@ -1,9 +1,9 @@
 import { setMaxListeners } from "node:events";
 import path from "node:path";
+import type { Workspace } from "../../desiredState/catalog/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import type { CommitView } from "../../io/files/public.ts";
-import type { Workspace } from "../../repository/catalog/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { applyScope, createDuplicateCreationCheck, isForOtherCluster, toPlan } from "../../unit/plan/public.ts";
 import { sharePodPolicyReads } from "../../unit/session/podPolicyReads.ts";
 import type {

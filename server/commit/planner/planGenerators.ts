@@ -5,9 +5,9 @@
 
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { type DeployerObjectInFile, listDeployerObjects } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, findGeneration, isGenerator } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { type DeployerObjectInFile, listDeployerObjects } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, findGeneration, isGenerator } from "../../repository/deployers/public.ts";
 import { isDeferred } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, PlanningSession, PlanOptions } from "../../unit/types/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

@@ -11,16 +11,21 @@ import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { buildFails } from "../../checks/rules/public.ts";
-import type { Cluster } from "../../io/cluster/ports.ts";
-import { isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
-import { isFullyTraced, type RenderedUnit, type Workspace } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, findDeployer, getToolProfile, type UnitDecision } from "../../repository/deployers/public.ts";
+import { isFullyTraced, type RenderedUnit, type Workspace } from "../../desiredState/catalog/public.ts";
+import {
+  type ApplyUnit,
+  findDeployer,
+  getToolProfile,
+  type UnitDecision,
+} from "../../desiredState/deployers/public.ts";
 import {
   type CertainFailure,
   hasFieldSetInFile,
   type RenderContext,
   type RenderedObject,
-} from "../../repository/render/public.ts";
+} from "../../desiredState/render/public.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
+import { isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/public.ts";
 import {
   createSourceTexts,

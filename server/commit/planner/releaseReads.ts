@@ -4,8 +4,8 @@
  */
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
-import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
-import type { Release, RenderContext } from "../../repository/render/public.ts";
+import { type ApplyUnit, getToolProfile } from "../../desiredState/deployers/public.ts";
+import type { Release, RenderContext } from "../../desiredState/render/public.ts";
 import type { LastReleaseReader, ReleaseReadResult } from "../../unit/liveState/public.ts";
 import { listSentObjects } from "../../unit/plan/public.ts";
 import type { PlanningSession, PlanOptions } from "../../unit/types/public.ts";

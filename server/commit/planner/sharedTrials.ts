@@ -4,8 +4,8 @@
  */
 
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { isFullyTraced, type RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { isFullyTraced, type RenderedUnit } from "../../repository/catalog/public.ts";
 
 /** The steps of one trial follow each other, and each rendering of a large unit takes megabytes. */
 const maxKeptRenderings = 4;

@@ -8,6 +8,7 @@ import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type CrdWithFile,
   createWorkspaceCrdIndex,
@@ -16,7 +17,6 @@ import {
   namespacePattern,
   type WorkspaceFiles,
 } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { parseChartCrds } from "../../unit/builds/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
 

@@ -1,5 +1,7 @@
 /** Opens the indexes and the catalog of a working tree and of its revisions. */
 
+import { type CatalogOptions, createCatalog, type Workspace } from "../../desiredState/catalog/public.ts";
+import { createSharedHelmRuns, createSharedKustomizeOutputs } from "../../desiredState/render/public.ts";
 import {
   createWorkspaceFiles,
   type Revision,
@@ -7,8 +9,6 @@ import {
   toMountPath,
   type WorkspaceFilesOptions,
 } from "../../io/files/public.ts";
-import { type CatalogOptions, createCatalog, type Workspace } from "../../repository/catalog/public.ts";
-import { createSharedHelmRuns, createSharedKustomizeOutputs } from "../../repository/render/public.ts";
 import type { SessionOptions } from "../../unit/types/public.ts";
 import type { ServiceOptions } from "../selection/openUnitTree.ts";
 

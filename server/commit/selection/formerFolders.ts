@@ -4,9 +4,9 @@
  */
 
 import path from "node:path";
+import { getUnitEntryFile } from "../../desiredState/catalog/public.ts";
+import { getToolProfile, unitDiscoveries } from "../../desiredState/deployers/public.ts";
 import { type ApplyDeclaration, isWithin, pathExists } from "../../io/files/public.ts";
-import { getUnitEntryFile } from "../../repository/catalog/public.ts";
-import { getToolProfile, unitDiscoveries } from "../../repository/deployers/public.ts";
 import { fetchLiveController } from "../planner/liveController.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";

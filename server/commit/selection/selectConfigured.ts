@@ -5,9 +5,9 @@
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
+import { findReleasesConfiguredByFile, listUnitAndAncestors, uniqueById } from "../../desiredState/catalog/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { countLevelsToCommonFolder, formatKindAndName } from "../../io/files/public.ts";
-import { findReleasesConfiguredByFile, listUnitAndAncestors, uniqueById } from "../../repository/catalog/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";

@@ -10,15 +10,15 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import { getShellSyntax, quoteShellPath } from "../../../shared/util/shellQuoting.ts";
-import { listFolderAndAncestors, type WorkspaceFiles } from "../../io/files/public.ts";
-import { listUnitAndAncestors, type UnitCatalog, type Workspace } from "../../repository/catalog/public.ts";
+import { listUnitAndAncestors, type UnitCatalog, type Workspace } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   createFilesUnit,
   getRepositoryRelativeName,
   getToolProfile,
   type NotCheckedReason,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { listFolderAndAncestors, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
 
 /** Whether a file that the user did not name is left out by the kustomizations around it. */

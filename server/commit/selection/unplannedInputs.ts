@@ -3,10 +3,14 @@
 import path from "node:path";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { buildFails, unusedFile } from "../../checks/rules/public.ts";
+import { getUnitEntryFile, type RenderedUnit, type Workspace } from "../../desiredState/catalog/public.ts";
+import {
+  getRepositoryRelativeName,
+  locateFileStart,
+  type SourceLocation,
+} from "../../desiredState/deployers/public.ts";
+import { describeUnexpectedError } from "../../desiredState/render/public.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
-import { getUnitEntryFile, type RenderedUnit, type Workspace } from "../../repository/catalog/public.ts";
-import { getRepositoryRelativeName, locateFileStart, type SourceLocation } from "../../repository/deployers/public.ts";
-import { describeUnexpectedError } from "../../repository/render/public.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";
 import { assemblePlan } from "../../unit/plan/public.ts";
 import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../unit/types/public.ts";

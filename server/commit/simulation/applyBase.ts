@@ -24,9 +24,7 @@ import { predictStoredObject } from "../../../shared/ownership/consequences/comp
 import { isExternalSecret } from "../../../shared/ownership/consequences/externalSecrets.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
-import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";
-import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   getToolProfile,
@@ -34,8 +32,10 @@ import {
   listTrackingMetadata,
   storesRelease,
   type TrackingMetadata,
-} from "../../repository/deployers/public.ts";
-import type { LastReleaseRead } from "../../repository/render/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { LastReleaseRead } from "../../desiredState/render/public.ts";
+import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { listRenderProblems } from "../../unit/builds/public.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";

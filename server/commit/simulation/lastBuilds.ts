@@ -5,6 +5,7 @@
 
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { collectReachable } from "../../../shared/util/collections.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import {
   findInputRefusal,
   type Revision,
@@ -12,7 +13,6 @@ import {
   toMountPath,
   toWorkingTreePath,
 } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "../changes/changedInputs.ts";
 import { getClusterIdentity } from "../changes/namesakes.ts";

@@ -4,7 +4,7 @@
  * and destination.
  *
  * This is the main file of the folder, which serves `--base`. The base is planned against an empty cluster, and the
- * predicted objects are kept with their Secret values masked. `repository/deployers/appliedState.ts` adds what each
+ * predicted objects are kept with their Secret values masked. `desiredState/deployers/appliedState.ts` adds what each
  * deployer records. The view is a `Cluster`, so the analysis does not know that it is simulated.
  *
  * A unit that does not build in the base is taken from an earlier commit (`lastBuilds.ts`), and whatever stays unknown
@@ -14,8 +14,6 @@
 
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupByEachKey } from "../../../shared/util/collections.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { toWorkingTreePath } from "../../io/files/public.ts";
 import {
   type ApplyUnit,
   createGeneratorStatus,
@@ -23,7 +21,9 @@ import {
   isGenerator,
   isOwnedBy,
   toControllerObject,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { toWorkingTreePath } from "../../io/files/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";

@@ -4,8 +4,8 @@
  */
 import path from "node:path";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import { losesData } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";

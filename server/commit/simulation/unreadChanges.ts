@@ -13,7 +13,7 @@ import {
   getObjectId,
   isProjectKind,
   type NotCheckedReason,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
 import { losesData } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";

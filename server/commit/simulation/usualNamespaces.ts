@@ -3,9 +3,9 @@
  * neither the object nor its inventory could be looked up.
  */
 import { memoize } from "../../../shared/util/collections.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import { findDeployer } from "../../desiredState/deployers/public.ts";
 import type { GitOpsObject, WorkspaceFiles } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { findDeployer } from "../../repository/deployers/public.ts";
 
 /** Memoized, because a session tells deployer objects apart by identity. */
 export const placeDeployer: (deployer: GitOpsObject) => GitOpsObject = memoize(

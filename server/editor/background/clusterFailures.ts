@@ -1,4 +1,6 @@
 /** Records a plan's reads that the cluster did not answer or refused, and retries them to notice a recovery. */
+
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { computeBackoffMs } from "../../io/async/public.ts";
 import type {
   Cluster,
@@ -8,7 +10,6 @@ import type {
   ObjectReadResult,
   ReleaseObjects,
 } from "../../io/cluster/ports.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
 import { getTargetId } from "../../unit/openFiles/public.ts";
 
 export interface ReadFailure {

@@ -4,8 +4,9 @@
  * Invariant: a data loss that is predicted from the base revision is dropped only if the cluster has answered for that
  * object. Results that came from the cluster, such as a conflict, are kept.
  */
+
+import { getObjectId, type ObjectId } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId, type ObjectId } from "../../repository/deployers/public.ts";
 import { isForOtherCluster, losesData } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, SourceTexts } from "../../unit/types/public.ts";
 

@@ -5,9 +5,9 @@
 
 import path from "node:path";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
+import { createKeptParents, type Workspace } from "../../desiredState/catalog/public.ts";
+import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import { projectConfigName } from "../../io/files/public.ts";
-import { createKeptParents, type Workspace } from "../../repository/catalog/public.ts";
-import { getToolProfile } from "../../repository/deployers/public.ts";
 import type { TextsByPath } from "./changedTexts.ts";
 
 export interface KeptWorkspace extends Workspace {

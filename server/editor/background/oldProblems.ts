@@ -3,9 +3,9 @@
  */
 
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import type { Workspace } from "../../desiredState/catalog/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { Revision } from "../../io/files/public.ts";
-import type { Workspace } from "../../repository/catalog/public.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
 import { findOldErrors, listFindings, losesData, markPreexisting } from "../../unit/plan/public.ts";
 import type { OwnershipService, Plan, PlanFinding, PlannedObject, PredictionCache } from "../../unit/types/public.ts";
 import { isAppliedAsWhole } from "../views/changes/ownProblems.ts";

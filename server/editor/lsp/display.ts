@@ -16,8 +16,8 @@ import { type StatusBarParams, type StatusBarState, statusNotification } from ".
 import { fitStatus } from "../../../shared/protocol/fitText.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { limitInformationFindings } from "../../checks/printers/public.ts";
+import { describeUnexpectedError } from "../../desiredState/render/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import { describeUnexpectedError } from "../../repository/render/public.ts";
 import type { FileFinding } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";

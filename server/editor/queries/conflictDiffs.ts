@@ -13,7 +13,7 @@ import {
   identifyDispute,
   listDisputeHunks,
 } from "../../checks/resolutions/public.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { listObjectsOfFile } from "../../unit/analysis/public.ts";
 import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
 import { type QueryContext, rankScopes } from "../../unit/queries/public.ts";

@@ -6,8 +6,8 @@ import { exportFixName, listHoverLinkFixes } from "../../checks/fixes/public.ts"
 import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../../checks/hovers/public.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";
 import { removesObject } from "../../checks/rules/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { raceAbort } from "../../io/async/public.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
 import { type FileAnalyzer, listFixesInRange } from "../../unit/analysis/public.ts";
 import {
   adaptHoverToSource,

@@ -5,7 +5,7 @@
 
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { getToolProfile, startsNothing } from "../../repository/deployers/public.ts";
+import { getToolProfile, startsNothing } from "../../desiredState/deployers/public.ts";
 import { listObjectsOfFile } from "../../unit/analysis/public.ts";
 import { isOwnUnit, listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/public.ts";
 import { findDocumentAt, type OpenFile } from "../../unit/openFiles/public.ts";

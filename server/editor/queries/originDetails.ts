@@ -15,15 +15,15 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.
 import { findPlaceOfChange } from "../../../shared/ownership/wording/originText.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { Hover, OriginDetails, TracedField } from "../../checks/hovers/public.ts";
-import { raceAbort } from "../../io/async/public.ts";
-import { isWithin } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   getRepositoryRelativeName,
   listDeployingUnits,
   deployers as tools,
-} from "../../repository/deployers/public.ts";
-import { findFieldSource } from "../../repository/render/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { findFieldSource } from "../../desiredState/render/public.ts";
+import { raceAbort } from "../../io/async/public.ts";
+import { isWithin } from "../../io/files/public.ts";
 import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
 import type { QueryContext } from "../../unit/queries/public.ts";
 import { type ReadObject, readDeployingUnits } from "../../unit/queries/public.ts";

@@ -7,7 +7,7 @@ import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
 import { describeLineOwners } from "../../checks/hovers/public.ts";
-import type { FieldSource } from "../../repository/render/public.ts";
+import type { FieldSource } from "../../desiredState/render/public.ts";
 import type { FileAnalyzer } from "../../unit/analysis/public.ts";
 import { listBuilds, type UnitBuild } from "../../unit/builds/public.ts";
 import { mapOffsetToLastParse, type OpenFile, type YamlDocument } from "../../unit/openFiles/public.ts";

@@ -1,10 +1,10 @@
 /** Wires the disk, the catalog, the analysis and the editor's queries together. */
 
 import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../commit/planner/public.ts";
+import { createSharedKustomizeOutputs } from "../../desiredState/render/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { createKubercReader } from "../../io/cluster/config/kubercSupport.ts";
 import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
-import { createSharedKustomizeOutputs } from "../../repository/render/public.ts";
 import type { QueryContext } from "../../unit/queries/public.ts";
 import { createUnitSession } from "../../unit/session/session.ts";
 import type { SessionOptions } from "../../unit/types/public.ts";

@@ -5,9 +5,9 @@ import type { HelmDeployCommand, KubectlDeployCommand, SetValue } from "../../..
 import type { Word } from "../../../shared/deployCommand/flagSyntax.ts";
 import { isStorableFlag } from "../../../shared/deployCommand/storedFlags.ts";
 import { hideLogin, looksSecret } from "../../../shared/masking/commandValues.ts";
+import { findChartFile } from "../../desiredState/deployers/public.ts";
+import { listFlagAssignments } from "../../desiredState/render/public.ts";
 import { findPostRendererFolder, findStats, isWithin, parseChartReference } from "../../io/files/public.ts";
-import { findChartFile } from "../../repository/deployers/public.ts";
-import { listFlagAssignments } from "../../repository/render/public.ts";
 import type { FoundCommand } from "./scripts/findCommands.ts";
 import { unknownMark } from "./scripts/variables.ts";
 import { toDottedKey } from "./valueDigests.ts";

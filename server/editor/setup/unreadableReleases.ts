@@ -1,8 +1,8 @@
 /** Offers the releases that a chart has in the cluster, where those that the repository declares cannot be read. */
 
 import path from "node:path";
+import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import { isChartRole, isWithin } from "../../io/files/public.ts";
-import { getToolProfile } from "../../repository/deployers/public.ts";
 import { type FileUnit, isOwnUnit } from "../../unit/builds/public.ts";
 import type { OpenFile } from "../../unit/openFiles/public.ts";
 import type { QueryContext } from "../../unit/queries/public.ts";

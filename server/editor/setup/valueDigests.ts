@@ -3,8 +3,8 @@
 import { asMap, isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { looksSecret } from "../../../shared/masking/commandValues.ts";
+import { listFlagAssignments } from "../../desiredState/render/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { listFlagAssignments } from "../../repository/render/public.ts";
 
 /** The digest of each scalar and list, by its dotted key. */
 export type ValueDigests = ReadonlyMap<string, string>;

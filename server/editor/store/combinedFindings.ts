@@ -13,7 +13,7 @@ import {
   undeployedFile,
   unusedFile,
 } from "../../checks/rules/public.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import {
   foldProblems,
   getViewFindingId,

@@ -10,8 +10,8 @@
  */
 
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
+import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { getVerdict, isForOtherCluster, listFindings, losesData } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";

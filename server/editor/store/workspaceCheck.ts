@@ -1,8 +1,8 @@
 /** Runs Check Workspace, and runs it again when its files change. */
 
 import { createPredictionCache } from "../../commit/planner/public.ts";
+import { createFilesUnit } from "../../desiredState/deployers/public.ts";
 import { getErrorCode, isMissingPathError } from "../../io/files/public.ts";
-import { createFilesUnit } from "../../repository/deployers/public.ts";
 import { assemblePlan } from "../../unit/plan/public.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/public.ts";
 import { analyzeInSlices } from "../background/yielding.ts";

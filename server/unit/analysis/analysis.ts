@@ -15,9 +15,9 @@ import { getObjectNameWithoutContext } from "../../../shared/ownership/wording/w
 import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
 import { checkSnapshot } from "../../checks/resolutions/public.ts";
 import { sameObjectTwice } from "../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import {
   createPerDocumentCache,
   deferredParseMinLength,

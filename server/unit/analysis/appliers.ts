@@ -13,8 +13,6 @@ import {
   needsNeighbours,
 } from "../../../shared/ownership/owners/appliers/neighbourVotes.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { type Derived, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
-import type { DeployerObject } from "../../io/files/public.ts";
 import {
   adjustApplierForDeployer,
   findTrackingController,
@@ -23,7 +21,9 @@ import {
   readDeployerConfig,
   readLiveController,
   type VersionedId,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { type Derived, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../openFiles/openFile.ts";

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../../shared/ownership/model/admission.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
-import { getVersionedId } from "../../repository/deployers/public.ts";
+import { getVersionedId } from "../../desiredState/deployers/public.ts";
 import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../openFiles/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { listScalers, type Scaler } from "./scalers.ts";

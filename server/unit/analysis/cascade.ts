@@ -7,7 +7,6 @@ import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import {
   findCascadingDeletion,
   getObjectId,
@@ -15,7 +14,8 @@ import {
   indexObjectKeys,
   isGenerator,
   type NotCheckedReason,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { RemovedObject } from "./removalFindings.ts";

@@ -5,8 +5,8 @@
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readChartLabel } from "../../../shared/manifest/helmMetadata.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { fieldAt, itemsAt, type SourceLocation } from "../../repository/deployers/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import { fieldAt, itemsAt, type SourceLocation } from "../../desiredState/deployers/public.ts";
 import {
   type LocatedValue,
   locateValue,
@@ -15,7 +15,7 @@ import {
   type Release,
   type Rendering,
   type ValueLocation,
-} from "../../repository/render/public.ts";
+} from "../../desiredState/render/public.ts";
 
 /** A dependency of an umbrella chart, or an entry of a kustomization's `helmCharts`. */
 export interface IncludedChart extends SourceLocation {

@@ -27,7 +27,7 @@ import {
   findDeployer,
   isProjectKind,
   toControllerObject,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
 import type { ObjectOutcome, PlanAction } from "../types/plannedObject.ts";
 
 /**

@@ -9,9 +9,9 @@ import type { DataFate, DeletedClaim } from "../../../shared/ownership/model/dat
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import type { NotCheckedReason } from "../../desiredState/deployers/public.ts";
+import type { Rendering } from "../../desiredState/render/public.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
-import type { NotCheckedReason } from "../../repository/deployers/public.ts";
-import type { Rendering } from "../../repository/render/public.ts";
 import { getGapCauseOfList } from "../liveState/liveAnswers.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { FileConfig } from "../openFiles/openFile.ts";

@@ -7,7 +7,7 @@ import { hasManagedFields } from "../../../shared/manifest/savedDocuments.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { listEvidentControllers } from "../../../shared/ownership/owners/roleEvidence.ts";
 import { getOrCompute, withOwnMemoizedResults } from "../../../shared/util/collections.ts";
-import { readDeployerConfig, resolveApplyPolicy } from "../../repository/deployers/public.ts";
+import { readDeployerConfig, resolveApplyPolicy } from "../../desiredState/deployers/public.ts";
 import { isNamedManifest } from "../liveState/dumps.ts";
 import { toSavedAnswer } from "../liveState/liveAnswers.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";

@@ -9,7 +9,6 @@ import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type Deployer,
   deployers,
@@ -17,7 +16,8 @@ import {
   getControllerKey,
   helmCliDeployer,
   readDeployerConfig,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 

@@ -13,7 +13,7 @@ import {
 import { isSimulated, type LiveLookupResult, type LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners/owners.ts";
 import { memoize } from "../../../shared/util/collections.ts";
-import { unknownValuePlaceholder } from "../../repository/render/public.ts";
+import { unknownValuePlaceholder } from "../../desiredState/render/public.ts";
 
 interface Delivery {
   /** Whether the object is rendered exactly as its deployer sends it, so that no later step can substitute anything. */

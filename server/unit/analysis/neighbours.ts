@@ -11,6 +11,7 @@ import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import { inferApplier } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { mayVote } from "../../../shared/ownership/owners/appliers/neighbourVotes.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { helmCliDeployer } from "../../desiredState/deployers/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import {
   findMatchingFiles,
@@ -19,7 +20,6 @@ import {
   listFolderAndAncestors,
   readTextFile,
 } from "../../io/files/public.ts";
-import { helmCliDeployer } from "../../repository/deployers/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 import { getTargetId, withoutNamespace } from "../openFiles/targets.ts";

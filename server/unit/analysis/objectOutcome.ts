@@ -58,7 +58,7 @@ import {
   type PlanRow,
   staysAsLive,
 } from "../../checks/rules/public.ts";
-import { adviseOnOtherCluster, type NotCheckedReason } from "../../repository/deployers/public.ts";
+import { adviseOnOtherCluster, type NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../liveState/releases.ts";
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../types/plannedObject.ts";

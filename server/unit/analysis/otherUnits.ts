@@ -15,7 +15,6 @@ import {
   type LiveObject,
   type RetirableUnit,
 } from "../../../shared/ownership/model/snapshot.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   findCascadingDeletion,
   findDeployer,
@@ -24,7 +23,8 @@ import {
   listTrackingUnits,
   nameUnit,
   type TrackingUnit,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { ApplierResolver } from "./appliers.ts";

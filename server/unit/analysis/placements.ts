@@ -5,9 +5,6 @@
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { type Derived, isSameJson } from "../../io/caching/graph.ts";
-import type { ClusterTarget } from "../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../io/files/public.ts";
 import {
   belongsToOtherCluster,
   type Destination,
@@ -19,7 +16,10 @@ import {
   type OtherCluster,
   type Placement,
   readLiveController,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import type { ClusterTarget } from "../../io/cluster/ports.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getTargetId, withoutNamespace } from "../openFiles/targets.ts";

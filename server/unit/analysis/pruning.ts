@@ -12,10 +12,7 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { deletionLosesData } from "../../checks/rules/public.ts";
-import { type Derived, isSameJson } from "../../io/caching/graph.ts";
-import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   type Deployer,
@@ -28,7 +25,10 @@ import {
   readDeployerConfig,
   resolvePrunedObjects,
   type TrackingOwner,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
 import { belongsToRelease, type Inventory } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";

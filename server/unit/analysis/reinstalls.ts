@@ -6,13 +6,13 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { mayHoldData } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   findCascadingDeletion,
   findDeployer,
   reinstallingKinds,
   toControllerObject,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";

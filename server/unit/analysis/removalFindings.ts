@@ -16,8 +16,7 @@ import {
   explainPrunedObject,
   removesObject,
 } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   findDeployer,
   getToolProfile,
@@ -26,8 +25,9 @@ import {
   type RenderedObjectKey,
   type RunningHook,
   readRunningHook,
-} from "../../repository/deployers/public.ts";
-import { createDisablingValueFinder, type DisablingChartValue, plansHooks } from "../../repository/render/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { createDisablingValueFinder, type DisablingChartValue, plansHooks } from "../../desiredState/render/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { DocumentCache } from "../openFiles/documentCache.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, ObjectFinding } from "../types/findings.ts";

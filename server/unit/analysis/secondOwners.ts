@@ -12,8 +12,6 @@ import {
 } from "../../../shared/ownership/consequences/externalSecrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import { type Derived, isSameJson } from "../../io/caching/graph.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type DeployerConfig,
   findLabelledHelmRelease,
@@ -21,7 +19,9 @@ import {
   readDeployerConfig,
   type TrackingOwner,
   type VersionedId,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { belongsToRelease } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";

@@ -19,8 +19,6 @@ import { findCommittedManifest } from "../../../shared/ownership/prediction/hist
 import { getClusterLookupNamespace } from "../../../shared/ownership/prediction/sentObject.ts";
 import { withOwnMemoizedResults } from "../../../shared/util/collections.ts";
 import { formatAge } from "../../../shared/util/text.ts";
-import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type DeployerConfig,
   findAppliedRevisions,
@@ -31,7 +29,9 @@ import {
   readDeployerConfig,
   resolveApplyPolicy,
   resolvePrunedObjects,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isLiveDumpWithoutFindings } from "../liveState/dumps.ts";
 import type { LiveAnswerWithObject } from "../liveState/liveAnswers.ts";
 import type { LiveObjectStore, SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";

@@ -4,8 +4,8 @@ import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import type { NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { NotCheckedReason } from "../../repository/deployers/public.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 
 export interface UnreadRemoval {

@@ -3,15 +3,15 @@
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { buildFails, releaseBlocked } from "../../checks/rules/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   getToolProfile,
   type SourceLocation,
   type UnitDecision,
   type UnitFindingDraft,
-} from "../../repository/deployers/public.ts";
-import type { RenderProblem } from "../../repository/render/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { RenderProblem } from "../../desiredState/render/public.ts";
 import { explainPatchFailure } from "./patches/stalePatches.ts";
 
 /** Lists the reasons why objects are missing from the rendering. */

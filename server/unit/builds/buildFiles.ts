@@ -8,12 +8,17 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
 import type { RenderFacts } from "../../../shared/ownership/model/renderFacts.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import { getObjectId, hasUntestedPosition } from "../../desiredState/deployers/public.ts";
+import {
+  installsCrds,
+  type RenderedObject,
+  type Rendering,
+  restoreOwnValues,
+} from "../../desiredState/render/public.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
 import { sha256 } from "../../io/remoteSources/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { getObjectId, hasUntestedPosition } from "../../repository/deployers/public.ts";
-import { installsCrds, type RenderedObject, type Rendering, restoreOwnValues } from "../../repository/render/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileApplyContext, OpenFiles } from "../openFiles/openFiles.ts";
 

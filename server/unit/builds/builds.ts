@@ -5,11 +5,11 @@
 
 import { parseDocumentTrees } from "../../../shared/manifest/documents.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import type { ObjectInCluster, RenderedUnit } from "../../desiredState/catalog/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
+import { applyEditToRendering, hasFieldSetInFile, type RenderedObject } from "../../desiredState/render/public.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
-import type { ObjectInCluster, RenderedUnit } from "../../repository/catalog/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
-import { applyEditToRendering, hasFieldSetInFile, type RenderedObject } from "../../repository/render/public.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, showRendering } from "./buildFiles.ts";

@@ -4,7 +4,7 @@ import { isCollection, listScalarTexts } from "../../../shared/fieldpath/value.t
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { findFieldSource } from "../../repository/render/public.ts";
+import { findFieldSource } from "../../desiredState/render/public.ts";
 import type { TracedFinding } from "./chartFindings.ts";
 
 /**

@@ -31,8 +31,8 @@ import {
   takesOver,
   unknownField,
 } from "../../checks/rules/public.ts";
-import { findDeployer, getToolProfile } from "../../repository/deployers/public.ts";
-import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
+import { findDeployer, getToolProfile } from "../../desiredState/deployers/public.ts";
+import type { FieldSource, RenderedObject } from "../../desiredState/render/public.ts";
 import { canPatchAfterRendering, namePatchesFile } from "../edits/strategies/postRendererEdits.ts";
 import { toTargetObject } from "../edits/strategies/targets.ts";
 import type { UnitBuild } from "./builds.ts";

@@ -6,9 +6,9 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import type { ObjectInCluster } from "../../desiredState/catalog/public.ts";
+import { isTrackedBy } from "../../desiredState/deployers/public.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
-import type { ObjectInCluster } from "../../repository/catalog/public.ts";
-import { isTrackedBy } from "../../repository/deployers/public.ts";
 
 /** A unit's objects with their live state. */
 export interface UnitEvidence {

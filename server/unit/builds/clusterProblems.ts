@@ -4,7 +4,7 @@
  */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
+import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import {
   deployers,
   findDeployer,
@@ -12,8 +12,8 @@ import {
   getToolProfile,
   isSameTrackingOwner,
   readDeployerConfig,
-} from "../../repository/deployers/public.ts";
-import { type RenderProblem, type RequiredObject, withoutCertainty } from "../../repository/render/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { type RenderProblem, type RequiredObject, withoutCertainty } from "../../desiredState/render/public.ts";
 import { hasLiveObjects, type SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { UnitBuild } from "./builds.ts";
 

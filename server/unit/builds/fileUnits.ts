@@ -1,9 +1,9 @@
 /** The units of an open file: those that apply it, and those that it configures or declares. */
 
+import type { RenderedInnerUnit, RenderedUnit, UnitLookup } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, createFilesUnit } from "../../desiredState/deployers/public.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../../desiredState/render/public.ts";
 import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
-import type { RenderedInnerUnit, RenderedUnit, UnitLookup } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, createFilesUnit } from "../../repository/deployers/public.ts";
-import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { serializeRendering } from "./buildFiles.ts";
 

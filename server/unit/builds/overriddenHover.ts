@@ -12,8 +12,8 @@ import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPat
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { describeEntries } from "../../checks/hovers/public.ts";
 import { escapeMarkdown, formatBold } from "../../checks/printers/public.ts";
+import { type FieldSource, findFieldSource } from "../../desiredState/render/public.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
-import { type FieldSource, findFieldSource } from "../../repository/render/public.ts";
 import { findDocumentAt, type OpenFile } from "../openFiles/openFile.ts";
 import type { LocatedHover } from "../types/session.ts";
 import type { AnalyzedFiles } from "./buildAnalysis.ts";

@@ -3,7 +3,6 @@
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { findCommandHarm } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type DeployerConfig,
   findDeployer,
@@ -11,7 +10,8 @@ import {
   readDeployerConfig,
   startsNothing,
   type UnitFindingDraft,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { Gap } from "../types/plan.ts";

@@ -1,14 +1,14 @@
 /** Predicts the hooks of a rendered release through `Deployer.hooks`. */
 
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   findDeployer,
   type HookRun,
   readDeployerConfig,
   startsNothing,
   type UnitFindingDraft,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isHook } from "../analysis/hooks.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { UnitBuild } from "./builds.ts";

@@ -1,8 +1,8 @@
 /** Finds an object in another rendering of its unit. */
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import type { RenderedObject } from "../../repository/render/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import type { RenderedObject } from "../../desiredState/render/public.ts";
 
 /** Finds an object by kind, name and namespace. A deployer may have added the namespace to a manifest that has none. */
 export function findSameValue(objects: readonly Value[], value: Value): Value | undefined {

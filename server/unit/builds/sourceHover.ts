@@ -2,7 +2,7 @@ import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
 import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";
-import { type FieldSource, hasFieldSetInFile } from "../../repository/render/public.ts";
+import { type FieldSource, hasFieldSetInFile } from "../../desiredState/render/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../openFiles/openFile.ts";
 import type { LocatedHover } from "../types/session.ts";

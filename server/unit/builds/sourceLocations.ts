@@ -16,14 +16,14 @@ import { capitalize } from "../../../shared/util/text.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { adviseOnDispute, findDispute } from "../../checks/resolutions/public.ts";
 import { findItemKeyPath, invalidValues, namespaceMissing } from "../../checks/rules/public.ts";
-import { isWithin } from "../../io/files/public.ts";
-import type { SourceLocation } from "../../repository/deployers/public.ts";
+import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import {
   type FieldSource,
   findFieldSource,
   hasFieldSetInFile,
   type RenderedObject,
-} from "../../repository/render/public.ts";
+} from "../../desiredState/render/public.ts";
+import { isWithin } from "../../io/files/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { locateChartLine, toSourceLocation } from "../analysis/chartLines.ts";
 import { locateDocumentFindings } from "../analysis/locations.ts";

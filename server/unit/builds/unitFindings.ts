@@ -2,7 +2,7 @@
 
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { createFindingUnlessSuppressed } from "../../checks/rules/public.ts";
-import { readDeployerConfig, type UnitFindingDraft } from "../../repository/deployers/public.ts";
+import { readDeployerConfig, type UnitFindingDraft } from "../../desiredState/deployers/public.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import { listBuildFailures } from "./buildFailures.ts";

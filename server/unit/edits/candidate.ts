@@ -3,9 +3,9 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import type { ListAddition } from "../../repository/deployers/public.ts";
-import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import type { ListAddition } from "../../desiredState/deployers/public.ts";
+import type { FieldSource, RenderedObject } from "../../desiredState/render/public.ts";
 import type { ValueWrite } from "./strategies/valueSlots.ts";
 
 export type CandidateTexts = ReadonlyMap<string, string>;

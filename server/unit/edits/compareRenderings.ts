@@ -17,8 +17,8 @@ import { splitDifference } from "../../../shared/ownership/prediction/fields/val
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import type { RenderedObject } from "../../repository/render/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import type { RenderedObject } from "../../desiredState/render/public.ts";
 import { findSameValue } from "../builds/sameObject.ts";
 
 export interface RenderingDiff {

@@ -1,8 +1,8 @@
 /** What a search starts from, and what it looks for. */
 
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import type { RenderedObject } from "../../repository/render/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import type { RenderedObject } from "../../desiredState/render/public.ts";
 import type { EditPolicy } from "../types/change.ts";
 import type { Candidate, CandidateTexts } from "./candidate.ts";
 import type { AffectedField, RenderingDiff } from "./compareRenderings.ts";

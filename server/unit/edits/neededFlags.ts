@@ -3,7 +3,7 @@
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { OptionText } from "../../checks/resolutions/public.ts";
-import type { NeededFlags } from "../../repository/render/public.ts";
+import type { NeededFlags } from "../../desiredState/render/public.ts";
 
 const reuseFlag = "--reset-then-reuse-values";
 

@@ -12,7 +12,7 @@ import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
+import type { FieldSource, RenderedObject } from "../../desiredState/render/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { EditedText } from "./candidate.ts";

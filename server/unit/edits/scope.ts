@@ -2,7 +2,7 @@
 
 import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";

@@ -1,7 +1,7 @@
 /** The one search: hands each candidate to the judge, and selects the best that the policy accepts. */
 
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import type { Rendering } from "../../repository/render/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import type { Rendering } from "../../desiredState/render/public.ts";
 import type { Candidate, CandidateEdit, CandidateTexts } from "./candidate.ts";
 import type { Goal, SearchScope } from "./goal.ts";
 import type { Effect, Hazard } from "./judge/policy.ts";

@@ -8,7 +8,7 @@ import { groupBy } from "../../../shared/util/collections.ts";
 import type { Dispute, DisputeChoice, Proposal } from "../../checks/resolutions/public.ts";
 import { findDispute, listProposals } from "../../checks/resolutions/public.ts";
 import { findOpenConflict, type OpenConflict } from "../../checks/rules/public.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
 import type { EditPolicy } from "../types/change.ts";

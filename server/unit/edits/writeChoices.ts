@@ -20,9 +20,9 @@ import {
   type Proposal,
   type SimulationFailure,
 } from "../../checks/resolutions/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import { flagValuesName } from "../../desiredState/render/public.ts";
 import { getPostRendererFiles } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { flagValuesName } from "../../repository/render/public.ts";
 import { findSameObject } from "../builds/sameObject.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";

@@ -7,9 +7,9 @@
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import type { LookupRequest } from "../../desiredState/render/public.ts";
 import type { Cluster, ClusterKind, ClusterTarget, HelmCapabilities } from "../../io/cluster/ports.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
-import type { LookupRequest } from "../../repository/render/public.ts";
 
 interface LookupSources {
   readonly findSaved: WorkspaceFiles["findSavedLiveObject"];

@@ -14,6 +14,9 @@ import {
 } from "../../../shared/manifest/helmMetadata.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { toInstalledReleases, toReleaseMember } from "../../../shared/ownership/owners/installedReleases.ts";
+import { type ChartClusterLookup, getUnitEntryFile } from "../../desiredState/catalog/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
+import { unservedApiAnswer } from "../../desiredState/render/public.ts";
 import { createDeadline } from "../../io/async/public.ts";
 import type { HelmCapabilities, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import {
@@ -22,9 +25,6 @@ import {
   selectUpgradeSecrets,
   type WorkspaceFiles,
 } from "../../io/files/public.ts";
-import { type ChartClusterLookup, getUnitEntryFile } from "../../repository/catalog/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
-import { unservedApiAnswer } from "../../repository/render/public.ts";
 import { isUnserved, readLookup } from "./chartLookups.ts";
 import { createDeployersHelmFinder } from "./deployersHelm.ts";
 import type { SessionEnvironment } from "./environment.ts";

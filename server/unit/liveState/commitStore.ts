@@ -6,6 +6,8 @@
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import type { CommitHistory, CommittedVersion, HistoryRequest } from "../../../shared/ownership/model/history.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import type { VersionedId } from "../../desiredState/deployers/public.ts";
 import type { GraphInput } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import {
@@ -15,8 +17,6 @@ import {
   type HistoryReader,
   readTextFile,
 } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import type { VersionedId } from "../../repository/deployers/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import {
   type CommittedObjects,

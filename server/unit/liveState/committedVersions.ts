@@ -8,13 +8,13 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import type { CommittedVersion } from "../../../shared/ownership/model/history.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import { getVersionedId, type VersionedId } from "../../desiredState/deployers/public.ts";
+import type { Rendering } from "../../desiredState/render/public.ts";
+import { restoreOwnValues } from "../../desiredState/render/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { decodeText, findRepositoryRoot, findStats, isWithin, readRegularFile } from "../../io/files/public.ts";
 import { isVersionRange, normalizeVersion } from "../../io/remoteSources/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
-import type { Rendering } from "../../repository/render/public.ts";
-import { restoreOwnValues } from "../../repository/render/public.ts";
 import { type DocumentCache, withoutUnusedNamespace } from "../openFiles/documentCache.ts";
 import { type OpenFile, splitIntoDocuments } from "../openFiles/openFile.ts";
 

@@ -2,11 +2,11 @@
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { findDeployersHelm } from "../../desiredState/deployers/public.ts";
 import { createDeadline } from "../../io/async/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { Cluster, ClusterTarget, DeployersHelm, ObjectKey } from "../../io/cluster/ports.ts";
 import type { DeployerObject, WorkspaceFiles } from "../../io/files/public.ts";
-import { findDeployersHelm } from "../../repository/deployers/public.ts";
 
 type FindDeployersHelm = (
   controller: DeployerObject,

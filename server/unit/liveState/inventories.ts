@@ -9,9 +9,6 @@ import { adviseOnLastManifest, extendNextStep, type NextStep } from "../../../sh
 import { isReleaseInstalled } from "../../../shared/ownership/model/releaseState.ts";
 import { findOwningHelmRelease } from "../../../shared/ownership/owners/owningRelease.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
-import { isSameJson } from "../../io/caching/graph.ts";
-import type { ClusterTarget, ObjectKey, ReleaseObjects } from "../../io/cluster/ports.ts";
-import type { DeployerObject } from "../../io/files/public.ts";
 import {
   type Deployer,
   describeController,
@@ -23,7 +20,10 @@ import {
   type NotCheckedReason,
   readLiveController,
   type TrackingOwner,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { isSameJson } from "../../io/caching/graph.ts";
+import type { ClusterTarget, ObjectKey, ReleaseObjects } from "../../io/cluster/ports.ts";
+import type { DeployerObject } from "../../io/files/public.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import { getGapCauseOfList, getGapCauseOfRead } from "./liveAnswers.ts";
 import type { LiveObjectStore } from "./liveStore.ts";

@@ -7,9 +7,9 @@
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import type { UnitReleaseReader } from "../../desiredState/catalog/public.ts";
+import { type ApplyUnit, getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { ClusterTarget, StoredReleaseResult } from "../../io/cluster/ports.ts";
-import type { UnitReleaseReader } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
 import type { ReadableHelmRelease } from "../types/plannedObject.ts";
 import { createChartTargets } from "./chartTargets.ts";
 import type { SessionEnvironment } from "./environment.ts";

@@ -8,8 +8,8 @@ import {
   type ReleaseApplier,
 } from "../../../shared/ownership/owners/appliers/releaseMethod.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { isSameTrackingOwner, type TrackingOwner } from "../../desiredState/deployers/public.ts";
 import { type Derived, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
-import { isSameTrackingOwner, type TrackingOwner } from "../../repository/deployers/public.ts";
 import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import type { LiveObjectStore } from "./liveStore.ts";

@@ -26,17 +26,6 @@ import type { Applier, LiveObject, Snapshot } from "../../../shared/ownership/mo
 import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import { mayApplyManifests } from "../../../shared/ownership/owners/managers.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import { createDeadline } from "../../io/async/public.ts";
-import { type Derived, isSameJson } from "../../io/caching/graph.ts";
-import type {
-  ClusterTarget,
-  ListFailure,
-  ObjectKey,
-  ReleaseProblem,
-  ReleaseRevision,
-  StoredReleaseResult,
-} from "../../io/cluster/ports.ts";
-import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import {
   type DeployerConfig,
   findDeployer,
@@ -48,7 +37,18 @@ import {
   type LastHelmRelease,
   type ObjectId,
   type TrackingOwner,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { createDeadline } from "../../io/async/public.ts";
+import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import type {
+  ClusterTarget,
+  ListFailure,
+  ObjectKey,
+  ReleaseProblem,
+  ReleaseRevision,
+  StoredReleaseResult,
+} from "../../io/cluster/ports.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId, getTargetId } from "../openFiles/targets.ts";

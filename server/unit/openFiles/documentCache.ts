@@ -17,12 +17,12 @@ import { readManifestLinks } from "../../../shared/ownership/refusals/references
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
+import { getVersionedId, type VersionedId } from "../../desiredState/deployers/public.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { FileRole } from "../../io/files/public.ts";
-import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
 import type {
   DocumentSummary,
   LastValidParse,

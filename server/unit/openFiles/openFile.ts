@@ -24,10 +24,10 @@ import type {
 import type { ConfiguredApplier } from "../../../shared/ownership/owners/appliers/applier.ts";
 import type { ManifestLinks } from "../../../shared/ownership/refusals/references.ts";
 import { binarySearch } from "../../../shared/util/collections.ts";
+import type { ApplyUnit, VersionedId } from "../../desiredState/deployers/public.ts";
 import type { Derived, GraphInput, IncrementalGraph } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { DeployerObject, FileRole } from "../../io/files/public.ts";
-import type { ApplyUnit, VersionedId } from "../../repository/deployers/public.ts";
 import type { SourceFile } from "../types/session.ts";
 
 /** One YAML document of an open file. It keeps its identity across edits unless the content to analyze changes. */

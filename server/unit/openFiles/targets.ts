@@ -8,11 +8,11 @@ import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../.
 import { type ConfiguredApplier, isKubectlApplyManager } from "../../../shared/ownership/owners/appliers/applier.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { getVersionedId } from "../../desiredState/deployers/public.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ClusterTarget, KubercDefaults, ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin, type ResolvedProjectConfig } from "../../io/files/public.ts";
-import { getVersionedId } from "../../repository/deployers/public.ts";
 import type { FolderSettings } from "../types/session.ts";
 
 /** An object key together with its target cluster. */

@@ -20,14 +20,14 @@ import {
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupByEachKey } from "../../../shared/util/collections.ts";
 import { predecessorCollision } from "../../checks/rules/public.ts";
-import type { ListableCustomResource, ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type ApplySequence,
   type ApplyUnit,
   deployers,
   getObjectId,
   getToolProfile,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ListableCustomResource, ObjectKey } from "../../io/cluster/ports.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { LiveObjectListCache } from "../liveState/objectLists.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";

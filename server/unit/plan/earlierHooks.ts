@@ -1,6 +1,6 @@
 /** Finds the hooks that run before an object. What their programs do is not known, so they may create what it lacks. */
 
-import type { ApplySequence } from "../../repository/deployers/public.ts";
+import type { ApplySequence } from "../../desiredState/deployers/public.ts";
 import type { UnitLinks } from "../types/links.ts";
 import type { LinkedObject } from "./linkedObjects.ts";
 

@@ -8,7 +8,7 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.
 import { listOffers } from "../../../shared/ownership/refusals/references.ts";
 import { groupByEachKey } from "../../../shared/util/collections.ts";
 import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/public.ts";
-import type { ApplySequence } from "../../repository/deployers/public.ts";
+import type { ApplySequence } from "../../desiredState/deployers/public.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { LinkedReference, UnitLinks } from "../types/links.ts";

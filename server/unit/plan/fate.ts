@@ -2,7 +2,7 @@
  * Reads and records what becomes of a predicted object. Nothing here touches a finding: `toPlan` words them from the
  * fate.
  */
-import { type Fate, isChange } from "../../repository/deployers/public.ts";
+import { type Fate, isChange } from "../../desiredState/deployers/public.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 
 /** Whether only a later apply takes the object's action. */

@@ -1,6 +1,6 @@
 /** Assembles a plan from fragments. Each file or rendering of a unit contributes one fragment. */
 import { findForceDamage } from "../../checks/rules/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";

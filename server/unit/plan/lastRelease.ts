@@ -3,8 +3,8 @@
 import { adviseOnLastManifest } from "../../../shared/ownership/model/nextStep.ts";
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { getToolProfile } from "../../repository/deployers/public.ts";
-import { adviseOnStoredValues, type Release } from "../../repository/render/public.ts";
+import { getToolProfile } from "../../desiredState/deployers/public.ts";
+import { adviseOnStoredValues, type Release } from "../../desiredState/render/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { Gap, Plan } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";

@@ -15,8 +15,8 @@ import { type ManifestLinks, readManifestLinks } from "../../../shared/ownership
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
 import { createFindingUnlessSuppressed, type UnitRule } from "../../checks/rules/public.ts";
+import type { SequenceStep } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { SequenceStep } from "../../repository/deployers/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";

@@ -5,7 +5,7 @@
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
-import { adviseOnOtherCluster, type NotCheckedReason, type OtherCluster } from "../../repository/deployers/public.ts";
+import { adviseOnOtherCluster, type NotCheckedReason, type OtherCluster } from "../../desiredState/deployers/public.ts";
 import type { Plan, PredictedUnit } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import { formatUnitCounts } from "./unitCounts.ts";

@@ -2,15 +2,15 @@
 
 import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails, releaseBlocked } from "../../checks/rules/public.ts";
-import { toolPathEnvVariables } from "../../io/files/public.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   describeOnlyRelease,
   getObjectId,
   type UnitDecision,
-} from "../../repository/deployers/public.ts";
-import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../../repository/render/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../../desiredState/render/public.ts";
+import { toolPathEnvVariables } from "../../io/files/public.ts";
 import { toSourceLocation } from "../analysis/chartLines.ts";
 import { listBuildFailures, listReportedProblems, locateRenderProblem } from "../builds/buildFailures.ts";
 import type { UnitBuild } from "../builds/builds.ts";

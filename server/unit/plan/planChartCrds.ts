@@ -5,7 +5,7 @@ import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { listRowsBetween } from "../../checks/rules/public.ts";
-import { getToolProfile, type NotCheckedReason } from "../../repository/deployers/public.ts";
+import { getToolProfile, type NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import { summarizeOutcome } from "../analysis/objectOutcome.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type ChartCrd, listChartCrds } from "../builds/chartCrds.ts";

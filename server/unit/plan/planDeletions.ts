@@ -3,7 +3,7 @@ import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
 import { decodeLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { compareByDataLoss, deletionLosesData } from "../../checks/rules/public.ts";
-import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
+import type { NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
 import type { Removals } from "../analysis/pruning.ts";
 import { createRemovalFinding } from "../analysis/removalFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";

@@ -10,7 +10,7 @@ import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { admissionNote } from "../../../shared/ownership/wording/admissionText.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import type { SourceLocation } from "../../repository/deployers/public.ts";
+import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import { explainUncompared } from "../analysis/hooks.ts";
 import { locateDocumentFindings } from "../analysis/locations.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";

@@ -10,7 +10,7 @@ import {
   getToolProfile,
   readDeployerConfig,
   startsNothing,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
 import type { Plan, PredictedUnit } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import { findCollisions } from "./collisions.ts";

@@ -2,7 +2,12 @@
 
 import { memoize } from "../../../shared/util/collections.ts";
 import { immutableField } from "../../checks/rules/public.ts";
-import { findDeployer, getObjectId, type ReleaseWrite, readDeployerConfig } from "../../repository/deployers/public.ts";
+import {
+  findDeployer,
+  getObjectId,
+  type ReleaseWrite,
+  readDeployerConfig,
+} from "../../desiredState/deployers/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import type { PlanContext, PlanFragment } from "./fragment.ts";

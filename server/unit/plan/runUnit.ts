@@ -4,7 +4,6 @@
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type ApplyStep,
   type DeployerConfig,
@@ -16,7 +15,8 @@ import {
   type UnitDecision,
   type UnitRun,
   type UnitSteps,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { createUnitFinding } from "../builds/unitFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { PredictedUnit, RuleSettings } from "../types/plan.ts";

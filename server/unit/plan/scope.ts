@@ -1,5 +1,5 @@
 /** Moves what the user has accepted as unknowable out of a plan's gaps. Whatever could be checked is still reported. */
-import type { NotCheckedReason } from "../../repository/deployers/public.ts";
+import type { NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import type { Gap, Plan } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 

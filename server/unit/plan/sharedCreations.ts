@@ -4,7 +4,7 @@
  */
 
 import { describeDoublyAppliedObject, releaseOwnership, sharedObject } from "../../checks/rules/public.ts";
-import { describeController, getObjectId } from "../../repository/deployers/public.ts";
+import { describeController, getObjectId } from "../../desiredState/deployers/public.ts";
 import type { Plan, RuleSettings } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import { createObjectFinding, withFinding } from "./linkedObjects.ts";

@@ -10,8 +10,8 @@ import { type ManifestDocument, type Range, shiftRange } from "../../../shared/m
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { FileRole } from "../../io/files/public.ts";
-import { getToolProfile } from "../../repository/deployers/public.ts";
 import { explainUncompared, isHook } from "../analysis/hooks.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { isLiveDumpWithoutFindings } from "../liveState/dumps.ts";

@@ -3,8 +3,8 @@
  * answer.
  */
 
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
 import type { PlanFinding, UnitFinding } from "../types/findings.ts";
 import type { Gap, Plan } from "../types/plan.ts";
 import type { ApplyExtent, ObjectOutcome, PlanAction, PlannedObject } from "../types/plannedObject.ts";

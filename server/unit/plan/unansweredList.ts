@@ -1,7 +1,7 @@
 /** Words a list that the cluster did not answer, so that no caller takes it for an empty one. */
 
+import type { NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import type { ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
-import type { NotCheckedReason } from "../../repository/deployers/public.ts";
 
 /**
  * `doubt` says what stays unknown without the list. A refused list gives no reason: RBAC also refuses kinds that the

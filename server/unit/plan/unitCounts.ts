@@ -1,7 +1,7 @@
 /** Counts apply units under the names that their users know. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
+import { type ApplyUnit, getToolProfile } from "../../desiredState/deployers/public.ts";
 
 /** "2 overlays and 1 release", or "nothing". */
 export function formatUnitCounts(units: readonly ApplyUnit[]): string {

@@ -7,8 +7,8 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { FileLocation } from "../../../shared/protocol/preview.ts";
 import { createNameDeduplicator } from "../../../shared/util/collections.ts";
+import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { SourceLocation } from "../../repository/deployers/public.ts";
 import type { Plan } from "../types/plan.ts";
 
 /** Identifies an object in one API version, in the form that the views and their requests use. */

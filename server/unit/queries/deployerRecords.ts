@@ -4,9 +4,9 @@ import type { HelmRelease, ReleaseRevision } from "../../../shared/manifest/helm
 import type { DeployingUnit } from "../../../shared/ownership/model/origin.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { type LastHelmRelease, listDeployingUnits } from "../../desiredState/deployers/public.ts";
 import { raceAbort } from "../../io/async/public.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
-import { type LastHelmRelease, listDeployingUnits } from "../../repository/deployers/public.ts";
 import type { LiveAnswerWithObject } from "../liveState/liveAnswers.ts";
 import { getReleaseId, type HelmReleaseStore } from "../liveState/releases.ts";
 import type { QueryContext } from "./context.ts";

@@ -1,6 +1,6 @@
 /** The plain file, overlays and releases that an open file belongs to. */
 
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { isOwnUnit, listBuilds } from "../builds/fileUnits.ts";
 import { fetchPendingLiveObjects } from "../edits/liveReads.ts";

@@ -2,7 +2,7 @@
 
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import type { Rendering } from "../../repository/render/public.ts";
+import type { Rendering } from "../../desiredState/render/public.ts";
 import { listFixEdits, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
 import { approveUnrendered } from "../edits/judge/approve.ts";

@@ -12,7 +12,7 @@ import {
   listExtractableManagers,
   printLiveObjectWithOwners,
 } from "../../checks/printers/public.ts";
-import { listDeployingUnits } from "../../repository/deployers/public.ts";
+import { listDeployingUnits } from "../../desiredState/deployers/public.ts";
 
 /**
  * Prints the live object or, given `manager`, only that manager's fields. `manager` is one of the names in `managers`

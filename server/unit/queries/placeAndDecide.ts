@@ -2,7 +2,7 @@
 
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
-import { readDeployerConfig } from "../../repository/deployers/public.ts";
+import { readDeployerConfig } from "../../desiredState/deployers/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { setAside } from "../plan/otherCluster.ts";
 import { isDecidedByComparison, runComparedUnit, type UnitFacts } from "../plan/runUnit.ts";

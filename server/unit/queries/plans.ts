@@ -3,7 +3,7 @@
  * only one YAML document.
  */
 
-import type { ApplyUnit, SourceLocation } from "../../repository/deployers/public.ts";
+import type { ApplyUnit, SourceLocation } from "../../desiredState/deployers/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUnits.ts";

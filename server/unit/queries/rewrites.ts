@@ -3,7 +3,7 @@
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import { listPreferredFixes } from "../../checks/fixes/public.ts";
 import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
-import { hasFieldSetInFile } from "../../repository/render/public.ts";
+import { hasFieldSetInFile } from "../../desiredState/render/public.ts";
 import { needsOwnManagedFields } from "../analysis/exportSnapshot.ts";
 import { listFixEdits, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";

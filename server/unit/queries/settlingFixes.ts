@@ -9,7 +9,7 @@ import { findUnsettledField, type UnsettledField } from "../../../shared/ownersh
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findDispute, listProposals } from "../../checks/resolutions/public.ts";
-import type { Rendering } from "../../repository/render/public.ts";
+import type { Rendering } from "../../desiredState/render/public.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import { listFindingsFromFile } from "../builds/sourceLocations.ts";
 import { type ControllerFix, listControllerFixes } from "../edits/goals/settle.ts";

@@ -1,7 +1,7 @@
 /** The findings that an open file shows. */
 
 import { findForceDamage, findOpenConflict } from "../../checks/rules/public.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { listConflictingObjects, listObjectFindings } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { listBuilds } from "../builds/fileUnits.ts";

@@ -7,15 +7,15 @@ import { getClusterLookupNamespace } from "../../../shared/ownership/prediction/
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import type { ClusterTarget, ListFailure, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";
-import { formatKindNamespaceName } from "../../io/files/public.ts";
 import {
   findGeneration,
   hasCascadingDeletion,
   isOwnedBy,
   type NotCheckedReason,
   type UnitGeneration,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ClusterTarget, ListFailure, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";
+import { formatKindNamespaceName } from "../../io/files/public.ts";
 import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { fetchOwnedClaims } from "../analysis/dataEvidence.ts";
 import { mergeCascadedRemovals } from "../analysis/pruning.ts";

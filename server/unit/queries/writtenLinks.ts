@@ -12,7 +12,7 @@ import {
   listItems,
   locateValue,
   parseDocumentsIfValid,
-} from "../../repository/render/public.ts";
+} from "../../desiredState/render/public.ts";
 
 export interface WrittenLink extends Omit<Target, "pointer"> {
   readonly role: "reference" | "target";

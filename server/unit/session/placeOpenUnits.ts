@@ -6,8 +6,8 @@
  */
 
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
+import type { OtherCluster } from "../../desiredState/deployers/public.ts";
 import { readTextFile } from "../../io/files/public.ts";
-import type { OtherCluster } from "../../repository/deployers/public.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";

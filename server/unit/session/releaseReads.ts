@@ -1,6 +1,6 @@
 /** Reads the last Helm release of an open build. A batch run gets it from its planner instead. */
 
-import { getToolProfile } from "../../repository/deployers/public.ts";
+import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import { findHelmReleaseOfObject } from "../liveState/releases.ts";

@@ -5,8 +5,8 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { OfferedObject, Reference } from "../../../shared/ownership/refusals/references.ts";
+import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { SourceLocation } from "../../repository/deployers/public.ts";
 
 export interface UnitLinks {
   /** The links of each planned object, keyed by its `PlannedObject.object`. */

@@ -8,15 +8,15 @@ import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts"
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import type {
   ApplyUnit,
   NotCheckedReason,
   Placement,
   SourceLocation,
   UnitDecision,
-} from "../../repository/deployers/public.ts";
+} from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { UnitFinding } from "./findings.ts";
 import type { UnitLinks } from "./links.ts";
 import type { PlannedObject } from "./plannedObject.ts";

@@ -19,8 +19,8 @@ import type { DryRunVerification } from "../../../shared/ownership/prediction/ve
 import type { FinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { PlanRow, ReleaseAdopter } from "../../checks/rules/public.ts";
+import type { ComparisonFacts, Fate, NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { ComparisonFacts, Fate, NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
 import type { ObjectFinding, PlanFinding } from "./findings.ts";
 
 /**

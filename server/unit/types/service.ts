@@ -1,8 +1,8 @@
 /** The service that plans whole units, and its requests. `commit/planner` implements it. */
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { Revision } from "../../io/files/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { ChangedFile } from "./changedFiles.ts";
 import type { Plan, PredictedUnit } from "./plan.ts";
 import type { PlanOptions } from "./planOptions.ts";

@@ -15,6 +15,15 @@ import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts
 import type { Settings } from "../../../shared/settings.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
 import type { LiveObjectWithSchema, WriteExplanation } from "../../checks/printers/public.ts";
+import type {
+  DeployerObjectInFile,
+  ListLiveObjects,
+  OpenFileUnitQueries,
+  RenderedUnit,
+  UnitCatalog,
+} from "../../desiredState/catalog/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
+import type { RenderedObject, UpgradeFlags } from "../../desiredState/render/public.ts";
 import type { LRUCache } from "../../io/caching/lruCache.ts";
 import type {
   Cluster,
@@ -26,15 +35,6 @@ import type {
   StoredReleaseResult,
 } from "../../io/cluster/ports.ts";
 import type { HistoryReader, ResolvedProjectConfig, WorkspaceFiles } from "../../io/files/public.ts";
-import type {
-  DeployerObjectInFile,
-  ListLiveObjects,
-  OpenFileUnitQueries,
-  RenderedUnit,
-  UnitCatalog,
-} from "../../repository/catalog/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
-import type { RenderedObject, UpgradeFlags } from "../../repository/render/public.ts";
 import type { FileFix } from "./findings.ts";
 import type { Plan, PredictedUnit } from "./plan.ts";
 import type { PlannedObject, ReadableHelmRelease } from "./plannedObject.ts";

@@ -1,5 +1,5 @@
 /**
- * How a deployer applies one object, as plain data. The deployers in server/repository/deployers derive it from their
+ * How a deployer applies one object, as plain data. The deployers in server/desiredState/deployers derive it from their
  * own configuration, so prediction, rules and fixes need not know any tool. The field manager, apply method and force
  * that result are in `Snapshot.applier`.
  */

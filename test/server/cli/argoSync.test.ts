@@ -7,10 +7,10 @@ import { expect, test } from "vitest";
 import {
   findComparisonFailure,
   listSkippedPatternWarnings,
-} from "../../../server/repository/deployers/argo/comparisonErrors.ts";
-import { runSync } from "../../../server/repository/deployers/argo/sync/syncDecision.ts";
-import { toControllerObject } from "../../../server/repository/deployers/deployer.ts";
-import type { ApplyStep } from "../../../server/repository/deployers/unitRun.ts";
+} from "../../../server/desiredState/deployers/argo/comparisonErrors.ts";
+import { runSync } from "../../../server/desiredState/deployers/argo/sync/syncDecision.ts";
+import { toControllerObject } from "../../../server/desiredState/deployers/deployer.ts";
+import type { ApplyStep } from "../../../server/desiredState/deployers/unitRun.ts";
 import { fromPlainJson, valueAt } from "../../../shared/fieldpath/value.ts";
 import {
   brokenConfig,

@@ -1,8 +1,8 @@
 /** Flags that change no manifest, and can still make a plain "will succeed" false. */
 import { expect, test } from "vitest";
+import { loadChart } from "../../../server/desiredState/render/helm/chart.ts";
+import { createChartReader } from "../../../server/desiredState/render/helm/chartFiles.ts";
 import { LRUCache } from "../../../server/io/caching/lruCache.ts";
-import { loadChart } from "../../../server/repository/render/helm/chart.ts";
-import { createChartReader } from "../../../server/repository/render/helm/chartFiles.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 

@@ -5,8 +5,8 @@
  */
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { toObjectSelector } from "../../../server/repository/deployers/fieldHandover.ts";
-import { handOverFromHelmRelease } from "../../../server/repository/deployers/flux/fieldHandover.ts";
+import { toObjectSelector } from "../../../server/desiredState/deployers/fieldHandover.ts";
+import { handOverFromHelmRelease } from "../../../server/desiredState/deployers/flux/fieldHandover.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { fluxKustomization, type LiveState, printDeployment, setUpRepository } from "../../support/contestedImage.ts";
 import { leaveToThem } from "../../support/intentLabels.ts";

@@ -10,7 +10,7 @@ import type { ChangesTree, OwnershipTreeNode } from "../../../../shared/protocol
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../../shared/util/text.ts";
 import { applyConflict, removesObject } from "../../../checks/rules/public.ts";
-import { getToolProfile } from "../../../repository/deployers/public.ts";
+import { getToolProfile } from "../../../desiredState/deployers/public.ts";
 import {
   actionLabels,
   appendVerdict,

@@ -2,7 +2,6 @@
 
 import { clipToFirstLine } from "../../../../shared/manifest/model.ts";
 import { unmatchedIgnoreRule } from "../../../checks/rules/public.ts";
-import { formatKindAndName } from "../../../io/files/public.ts";
 import {
   dropIgnoreEntry,
   findDeployer,
@@ -12,8 +11,9 @@ import {
   readPointer,
   selectsByPosition,
   type UnitFindingDraft,
-} from "../../../repository/deployers/public.ts";
-import { locateValue, parseIfValid } from "../../../repository/render/public.ts";
+} from "../../../desiredState/deployers/public.ts";
+import { locateValue, parseIfValid } from "../../../desiredState/render/public.ts";
+import { formatKindAndName } from "../../../io/files/public.ts";
 import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
 import type { UnitBuild } from "../builds.ts";
 import { describeMove, findLiveObject, findMovedItem } from "./movedItems.ts";

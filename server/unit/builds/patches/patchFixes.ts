@@ -19,8 +19,8 @@ import {
   readPointer,
   type TextFix,
   toTextFix,
-} from "../../../repository/deployers/public.ts";
-import type { OverriddenField, PatchEntry, PatchedChartObject } from "../../../repository/render/public.ts";
+} from "../../../desiredState/deployers/public.ts";
+import type { OverriddenField, PatchEntry, PatchedChartObject } from "../../../desiredState/render/public.ts";
 import { rewritePatch } from "../../edits/strategies/overlayPatch.ts";
 
 /** An entry with the text of its patches.yaml. */

@@ -11,15 +11,19 @@ import { clipToFirstLine } from "../../../../shared/manifest/model.ts";
 import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { formatList, truncate } from "../../../../shared/util/text.ts";
 import { stalePatch } from "../../../checks/rules/public.ts";
-import { formatKindAndName, getPostRendererFiles } from "../../../io/files/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { digestChartValues, hasUntestedPosition, type UnitFindingDraft } from "../../../repository/deployers/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import {
+  digestChartValues,
+  hasUntestedPosition,
+  type UnitFindingDraft,
+} from "../../../desiredState/deployers/public.ts";
 import type {
   OverriddenField,
   PatchedChartObject,
   Rendering,
   RenderProblem,
-} from "../../../repository/render/public.ts";
+} from "../../../desiredState/render/public.ts";
+import { formatKindAndName, getPostRendererFiles } from "../../../io/files/public.ts";
 import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
 import type { UnitBuild } from "../builds.ts";
 import { findSameValue } from "../sameObject.ts";

@@ -25,8 +25,8 @@ import {
   toWrittenPath,
 } from "../../../checks/resolutions/public.ts";
 import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import type { Rendering } from "../../../repository/render/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import type { Rendering } from "../../../desiredState/render/public.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
 import type { CandidateEdit } from "../candidate.ts";
 import type { SearchScope } from "../goal.ts";

@@ -15,10 +15,10 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { keepsLiveValue } from "../../../checks/resolutions/public.ts";
 import { isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import { resolveApplyPolicy } from "../../../desiredState/deployers/public.ts";
+import { findFieldSource } from "../../../desiredState/render/public.ts";
 import { formatKindAndName } from "../../../io/files/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { resolveApplyPolicy } from "../../../repository/deployers/public.ts";
-import { findFieldSource } from "../../../repository/render/public.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
 import { type CandidateEdit, type CandidateTexts, describeRemoval, type RenderedField } from "../candidate.ts";
 import type { AffectedField } from "../compareRenderings.ts";

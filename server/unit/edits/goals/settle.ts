@@ -16,8 +16,8 @@ import {
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../checks/resolutions/public.ts";
 import { findDryRunOption, hasPendingEdit } from "../../../checks/rules/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { findDeployer, resolveApplyPolicy } from "../../../repository/deployers/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import { findDeployer, resolveApplyPolicy } from "../../../desiredState/deployers/public.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import { changesOnly } from "../compareRenderings.ts";

@@ -4,8 +4,8 @@ import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { applyEditToRendering } from "../../../repository/render/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import { applyEditToRendering } from "../../../desiredState/render/public.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
 import type { CandidateTexts } from "../candidate.ts";
 

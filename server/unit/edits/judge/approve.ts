@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { rangesTouch } from "../../../../shared/manifest/model.ts";
 import type { SourceRedactor } from "../../../../shared/masking/sourceValues.ts";
 import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
-import { flagValuesName } from "../../../repository/render/public.ts";
+import { flagValuesName } from "../../../desiredState/render/public.ts";
 import type { Approved, EditPolicy, FileEdits } from "../../types/change.ts";
 import type { PlanFix } from "../../types/findings.ts";
 import type { Effect } from "./policy.ts";

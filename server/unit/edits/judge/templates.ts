@@ -4,7 +4,7 @@
  */
 
 import path from "node:path";
-import { findEditedRepeatedBlock, type Rendering } from "../../../repository/render/public.ts";
+import { findEditedRepeatedBlock, type Rendering } from "../../../desiredState/render/public.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import type { Effect } from "./policy.ts";
 

@@ -39,8 +39,8 @@ import {
   withCommands,
   withLiveValues,
 } from "../../../checks/resolutions/public.ts";
+import { adjustApplierForDeployer } from "../../../desiredState/deployers/public.ts";
 import { receiveSignals } from "../../../io/process/exitHandlers.ts";
-import { adjustApplierForDeployer } from "../../../repository/deployers/public.ts";
 import { withDryRunFacts } from "../../analysis/dryRunFacts.ts";
 import { createFailedDryRunReport } from "../../queries/sendDryRun.ts";
 import type { Change } from "../../types/change.ts";

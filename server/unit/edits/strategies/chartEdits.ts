@@ -10,7 +10,7 @@ import type { Range } from "../../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
 import { isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
-import { type ChartSwitch, type FieldSource, flagValuesName } from "../../../repository/render/public.ts";
+import { type ChartSwitch, type FieldSource, flagValuesName } from "../../../desiredState/render/public.ts";
 import {
   type CandidateEdit,
   type CandidateTexts,

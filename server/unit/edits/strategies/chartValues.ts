@@ -23,8 +23,8 @@ import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../../sh
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { FieldChange } from "../../../checks/resolutions/public.ts";
-import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
-import { flagValuesName } from "../../../repository/render/public.ts";
+import type { FieldSource, RenderedObject } from "../../../desiredState/render/public.ts";
+import { flagValuesName } from "../../../desiredState/render/public.ts";
 import type { Candidate, CandidateEdit, RenderedField } from "../candidate.ts";
 import { describeRemoval, toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";

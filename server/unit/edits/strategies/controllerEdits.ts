@@ -14,8 +14,8 @@ import {
   valueAtKeyPath,
 } from "../../../../shared/manifest/setValue.ts";
 import { hasPendingEdit } from "../../../checks/rules/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { type FieldHandover, findDeployer, type ListAddition } from "../../../repository/deployers/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import { type FieldHandover, findDeployer, type ListAddition } from "../../../desiredState/deployers/public.ts";
 import {
   type CandidateEdit,
   type CandidateTexts,

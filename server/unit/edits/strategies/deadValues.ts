@@ -6,8 +6,8 @@
 import { isCollection, type Value } from "../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText } from "../../../../shared/manifest/keyPaths.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import type { GivenValue } from "../../../desiredState/render/public.ts";
 import { isWithin } from "../../../io/files/public.ts";
-import type { GivenValue } from "../../../repository/render/public.ts";
 import { type CandidateTexts, editFile, type RenderedField } from "../candidate.ts";
 import type { YamlLocation } from "./valuesLocation.ts";
 

@@ -6,9 +6,9 @@ import { parseYamlDocumentAt, setValueInYamlText } from "../../../../shared/mani
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { type FieldChange, withLiveValue } from "../../../checks/resolutions/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import type { RenderedObject } from "../../../desiredState/render/public.ts";
 import { isWithin } from "../../../io/files/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import type { RenderedObject } from "../../../repository/render/public.ts";
 import type { Candidate, EditedText } from "../candidate.ts";
 import { toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";

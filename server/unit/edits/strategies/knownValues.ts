@@ -1,6 +1,6 @@
 /** Indexes the values that a release has or that its chart accepts. */
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import type { ValuesProbe } from "../../../repository/render/public.ts";
+import type { ValuesProbe } from "../../../desiredState/render/public.ts";
 import type { ValueKeys } from "./valueSlots.ts";
 
 export interface KnownValues {

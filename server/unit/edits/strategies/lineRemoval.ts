@@ -5,7 +5,7 @@ import { dropFields, type FieldRemovalResult } from "../../../../shared/manifest
 import { shiftEdits, type TextEdit } from "../../../../shared/manifest/model.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { type FieldSource, findFieldSource, type RenderedObject } from "../../../repository/render/public.ts";
+import { type FieldSource, findFieldSource, type RenderedObject } from "../../../desiredState/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { findObjectOrPatchInFile } from "../../builds/sourceLocations.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";

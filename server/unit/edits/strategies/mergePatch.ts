@@ -19,7 +19,7 @@ import {
 import { pairItems } from "../../../../shared/hunks/pairItems.ts";
 import { mergedApiVersions, mergeKeysByList } from "../../../../shared/manifest/kustomizeMergeKeys.ts";
 import { type KeyPath, valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
+import type { FieldSource, RenderedObject } from "../../../desiredState/render/public.ts";
 import type { ValueChange } from "../renderedFix.ts";
 
 export interface PatchedObject {

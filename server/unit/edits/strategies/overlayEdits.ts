@@ -8,7 +8,7 @@ import { listAt } from "../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText, toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../shared/manifest/setValue.ts";
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
-import { createRemovalPatch } from "../../../repository/deployers/public.ts";
+import { createRemovalPatch } from "../../../desiredState/deployers/public.ts";
 import {
   type CandidateEdit,
   type CandidateTexts,

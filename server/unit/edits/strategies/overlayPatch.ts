@@ -29,10 +29,10 @@ import { createPatchOperation } from "../../../../shared/ownership/wording/kubec
 import { jsonPointerToFieldPath } from "../../../../shared/typed/atPath.ts";
 import { truncateStart } from "../../../../shared/util/text.ts";
 import { fitFieldIntoTitle } from "../../../checks/resolutions/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import { type ObjectSelector, readIdentity } from "../../../desiredState/deployers/public.ts";
+import type { FieldSource, RenderedObject } from "../../../desiredState/render/public.ts";
 import { isWithin } from "../../../io/files/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { type ObjectSelector, readIdentity } from "../../../repository/deployers/public.ts";
-import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import type { CandidateTexts, EditedText } from "../candidate.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "../renderedFix.ts";
 import { canCopyAll, extendMergePatch, type PatchedObject } from "./mergePatch.ts";

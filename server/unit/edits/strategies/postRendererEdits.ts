@@ -21,10 +21,10 @@ import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../.
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import { digestChartValues, getToolProfile, readPatchEffect } from "../../../desiredState/deployers/public.ts";
+import { listFlagAssignments, type RenderedObject, type Rendering } from "../../../desiredState/render/public.ts";
 import { getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { digestChartValues, getToolProfile, readPatchEffect } from "../../../repository/deployers/public.ts";
-import { listFlagAssignments, type RenderedObject, type Rendering } from "../../../repository/render/public.ts";
 import type { Candidate, CandidateTexts } from "../candidate.ts";
 import { composeKeyedPatch } from "./keyedPatch.ts";
 import { appendPatch, listJsonPatchOperations, type OverlayChanges, printPatch } from "./overlayPatch.ts";

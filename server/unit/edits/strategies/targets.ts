@@ -7,15 +7,15 @@ import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { kustomizationNames } from "../../../../shared/manifest/kustomizationNames.ts";
 import { parseYamlDocumentAt } from "../../../../shared/manifest/setValue.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { isWithin } from "../../../io/files/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
 import {
   type ObjectSelector,
   readIdentity,
   type TargetObject,
   toObjectSelector,
-} from "../../../repository/deployers/public.ts";
-import type { RenderedObject } from "../../../repository/render/public.ts";
+} from "../../../desiredState/deployers/public.ts";
+import type { RenderedObject } from "../../../desiredState/render/public.ts";
+import { isWithin } from "../../../io/files/public.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import type { YamlLocation } from "./valuesLocation.ts";
 

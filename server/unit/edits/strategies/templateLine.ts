@@ -1,8 +1,8 @@
 /** Finds the line of the user's own template that prints a field. */
 import type { Range } from "../../../../shared/manifest/model.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import type { FieldSource, RenderedObject } from "../../../desiredState/render/public.ts";
 import { isWithin } from "../../../io/files/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 
 export interface OwnTemplateLine {
   readonly file: string;

@@ -3,7 +3,7 @@ import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isMap } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
-import { hasFieldSetInFile } from "../../../repository/render/public.ts";
+import { hasFieldSetInFile } from "../../../desiredState/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import type { Candidate, CandidateTexts } from "../candidate.ts";
 import { toGuess } from "../candidate.ts";

@@ -7,8 +7,8 @@ import { isList, isMap, listScalarTexts, stringAt, type Value, withEntry } from 
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { type RenderedObject, startsWithKeys } from "../../../repository/render/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import { type RenderedObject, startsWithKeys } from "../../../desiredState/render/public.ts";
 import { findSameValue } from "../../builds/sameObject.ts";
 
 export type ValueKeys = readonly string[];

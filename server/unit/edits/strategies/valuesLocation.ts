@@ -5,8 +5,8 @@ import { isMap, listAt, stringAt, stringsAt, valueAt } from "../../../../shared/
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { findDeployer, getToolProfile, toControllerObject } from "../../../repository/deployers/public.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import { findDeployer, getToolProfile, toControllerObject } from "../../../desiredState/deployers/public.ts";
 import {
   findFlagAssignment,
   flagValuesName,
@@ -14,7 +14,7 @@ import {
   type Release,
   type RenderedObject,
   type ValuesSource,
-} from "../../../repository/render/public.ts";
+} from "../../../desiredState/render/public.ts";
 
 /** Where a YAML value is written: a file, a document in it, and the keys within that. */
 export interface YamlLocation {

@@ -14,7 +14,7 @@ import {
 } from "../../../../shared/manifest/setValue.ts";
 import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
+import type { FieldSource, RenderedObject } from "../../../desiredState/render/public.ts";
 import {
   doAllUsesMatchLiveValue,
   type OverlayOrValuesEdit,

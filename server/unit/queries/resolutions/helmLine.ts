@@ -3,9 +3,9 @@
 import { listPostRendererFlags } from "../../../../shared/manifest/postRendererTexts.ts";
 import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import type { OptionText } from "../../../checks/resolutions/public.ts";
+import { getToolProfile } from "../../../desiredState/deployers/public.ts";
+import type { Release } from "../../../desiredState/render/public.ts";
 import { getPostRendererFiles } from "../../../io/files/public.ts";
-import { getToolProfile } from "../../../repository/deployers/public.ts";
-import type { Release } from "../../../repository/render/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { toChartPath, toCommandPath } from "./commandPaths.ts";

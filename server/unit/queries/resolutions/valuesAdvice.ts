@@ -2,7 +2,7 @@
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import type { Finding } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { findFieldSource } from "../../../repository/render/public.ts";
+import { findFieldSource } from "../../../desiredState/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import { locateReleaseValues } from "../../edits/strategies/valuesLocation.ts";

@@ -19,7 +19,7 @@ import {
   type UnownedField,
 } from "../../../checks/fixes/public.ts";
 import { findRemovalCost, isControllersField, mayBeControllersField } from "../../../checks/resolutions/public.ts";
-import { findFieldSource } from "../../../repository/render/public.ts";
+import { findFieldSource } from "../../../desiredState/render/public.ts";
 import { findOwnersSnapshot } from "../../analysis/exportSnapshot.ts";
 import { toOpenFileEdits } from "../../analysis/locations.ts";
 import type { UnitBuild } from "../../builds/builds.ts";

@@ -11,7 +11,7 @@ import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { findReasonToAsk, startsTickedInReview, toWrittenPath } from "../../../checks/resolutions/public.ts";
-import { hasFieldSetInFile } from "../../../repository/render/public.ts";
+import { hasFieldSetInFile } from "../../../desiredState/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { noChange } from "../../edits/change.ts";
 import { noEdits } from "../../edits/judge/approve.ts";

@@ -15,7 +15,7 @@ import { findSentValue } from "./sentValues.ts";
 
 export interface DeploymentContext extends Pick<Snapshot, "kind" | "names"> {
   readonly live: LiveObject;
-  /** The present deployer comes first. `server/repository/deployers/deployingUnits.ts` lists them. */
+  /** The present deployer comes first. `server/desiredState/deployers/deployingUnits.ts` lists them. */
   readonly units?: readonly DeployingUnit[] | undefined;
 }
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { buildHover, buildLiveObjectHover, hoverLineBreak } from "../../../../server/checks/hovers/hover.ts";
 import { noApplier } from "../../../../server/checks/hovers/hoverLines.ts";
 import { describeEntryOrigin } from "../../../../server/checks/printers/entryOrigin.ts";
-import type { DeployerRecords } from "../../../../server/repository/deployers/deployingUnits.ts";
+import type { DeployerRecords } from "../../../../server/desiredState/deployers/deployingUnits.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import type { ReleaseRun } from "../../../../shared/ownership/model/origin.ts";
 import type { LiveObject } from "../../../../shared/ownership/model/snapshot.ts";

@@ -5,10 +5,10 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
-import { toControllerObject } from "../../../../server/repository/deployers/deployer.ts";
-import { runRelease } from "../../../../server/repository/deployers/flux/releaseRun.ts";
-import { findOtherTrackingUnit } from "../../../../server/repository/deployers/otherUnit.ts";
-import type { ApplyStep } from "../../../../server/repository/deployers/unitRun.ts";
+import { toControllerObject } from "../../../../server/desiredState/deployers/deployer.ts";
+import { runRelease } from "../../../../server/desiredState/deployers/flux/releaseRun.ts";
+import { findOtherTrackingUnit } from "../../../../server/desiredState/deployers/otherUnit.ts";
+import type { ApplyStep } from "../../../../server/desiredState/deployers/unitRun.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { defaultCheckOptions } from "../../../../server/cli/flags/arguments.ts";
 import { decideReleaseAccess } from "../../../../server/cli/inputs/releaseAccess.ts";
-import { createReleaseUnit, type ReleaseRequest } from "../../../../server/repository/deployers/public.ts";
+import { createReleaseUnit, type ReleaseRequest } from "../../../../server/desiredState/deployers/public.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 const localChart = { chart: "/repo/chart", name: "db", namespace: "shop", values: [], flags: [], postRenderer: null };

@@ -3,7 +3,7 @@ import type { PlanRun } from "../../../../server/cli/model.ts";
 import { buildJsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { listStderrNotes } from "../../../../server/cli/reports/notes.ts";
 import { printTextReport } from "../../../../server/cli/reports/textReport.ts";
-import { createFilesUnit } from "../../../../server/repository/deployers/applyUnit.ts";
+import { createFilesUnit } from "../../../../server/desiredState/deployers/applyUnit.ts";
 import { hidePlan } from "../../../../server/unit/hiding/public.ts";
 import { assemblePlan } from "../../../../server/unit/plan/fragment.ts";
 import { estimatedRemovalsNote } from "../../../../server/unit/plan/planFile.ts";

@@ -4,11 +4,11 @@ import type { Connection } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import type { Planner } from "../../../../server/commit/planner/planSelection.ts";
 import { confirmInnerOverlays } from "../../../../server/commit/selection/confirmInnerOverlays.ts";
+import { createKustomizationUnit } from "../../../../server/desiredState/catalog/units.ts";
 import type { ClientAbilities } from "../../../../server/editor/lsp/abilities.ts";
 import { createContestedFields } from "../../../../server/editor/lsp/contestedFields.ts";
 import { createEditorResultPublisher } from "../../../../server/editor/lsp/display.ts";
 import type { Session } from "../../../../server/editor/session/model.ts";
-import { createKustomizationUnit } from "../../../../server/repository/catalog/units.ts";
 
 const crash = (): Promise<never> => Promise.reject(new RangeError("planted-secret"));
 

@@ -2,8 +2,8 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { unitDiscoveries } from "../../../../server/desiredState/deployers/registry.ts";
 import { createWorkspaceFiles } from "../../../../server/io/files/files.ts";
-import { unitDiscoveries } from "../../../../server/repository/deployers/registry.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 const flux = (name: string, folder: string): string => `---

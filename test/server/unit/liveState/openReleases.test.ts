@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
+import { createReleaseUnit } from "../../../../server/desiredState/deployers/public.ts";
 import { createSession } from "../../../../server/editor/session/openSession.ts";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
-import { createReleaseUnit } from "../../../../server/repository/deployers/public.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { startSession } from "../../../support/session.ts";
 

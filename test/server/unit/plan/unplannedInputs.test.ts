@@ -4,7 +4,7 @@
  * @module-tag spies
  */
 import { afterEach, expect, test, vi } from "vitest";
-import * as layers from "../../../../server/repository/render/kustomize/renderer.ts";
+import * as layers from "../../../../server/desiredState/render/kustomize/renderer.ts";
 import * as planning from "../../../../server/unit/plan/planBuild.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";

@@ -3,7 +3,7 @@ import { noApplier } from "../../../../server/checks/hovers/hoverLines.ts";
 import { describeFieldOwners } from "../../../../server/checks/hovers/ownerLines.ts";
 import { describeEntryOrigin } from "../../../../server/checks/printers/entryOrigin.ts";
 import { explainWrite } from "../../../../server/checks/printers/explainWrite.ts";
-import type { DeployerRecords } from "../../../../server/repository/deployers/deployingUnits.ts";
+import type { DeployerRecords } from "../../../../server/desiredState/deployers/deployingUnits.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { findValueOrigin } from "../../../../shared/ownership/owners/origin/findOrigin.ts";

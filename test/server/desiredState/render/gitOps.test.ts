@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { createCatalog } from "../../../../server/desiredState/catalog/catalog.ts";
 import { createWorkspaceFiles } from "../../../../server/io/files/files.ts";
-import { createCatalog } from "../../../../server/repository/catalog/catalog.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { folderWith } from "../../../support/folder.ts";
 

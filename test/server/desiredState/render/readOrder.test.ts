@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKustomizeRenderer } from "../../../../server/repository/render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../../../../server/desiredState/render/kustomize/renderer.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;

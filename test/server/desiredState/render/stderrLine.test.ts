@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { describeLastStderrLine } from "../../../../server/repository/render/runIsolated.ts";
+import { describeLastStderrLine } from "../../../../server/desiredState/render/runIsolated.ts";
 
 test.each([
   ["error: no such file\n", "says: no such file"],

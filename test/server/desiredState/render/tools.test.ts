@@ -8,8 +8,8 @@ import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { runIsolated, withPrivateFolder } from "../../../../server/desiredState/render/runIsolated.ts";
 import { findTool, type ToolSearchOptions } from "../../../../server/io/files/programs/findTool.ts";
-import { runIsolated, withPrivateFolder } from "../../../../server/repository/render/runIsolated.ts";
 import { eventually } from "../../../support/eventually.ts";
 import { folderWith } from "../../../support/folder.ts";
 

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createDisablingValueFinder } from "../../../../server/repository/render/helm/disablingValue.ts";
+import { createDisablingValueFinder } from "../../../../server/desiredState/render/helm/disablingValue.ts";
 
 const chart = path.resolve("chart");
 const claim = (condition: string, name = "data"): string =>

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { renderGoTemplate } from "../../../../server/repository/deployers/argo/sets/goTemplate.ts";
+import { renderGoTemplate } from "../../../../server/desiredState/deployers/argo/sets/goTemplate.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, openCatalog } from "../../../support/catalog.ts";
 

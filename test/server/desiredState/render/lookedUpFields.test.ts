@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { renderWithSecretValues } from "../../../../server/repository/deployers/flux/secretValues.ts";
-import { restoreOwnValues } from "../../../../server/repository/render/public.ts";
+import { renderWithSecretValues } from "../../../../server/desiredState/deployers/flux/secretValues.ts";
+import { restoreOwnValues } from "../../../../server/desiredState/render/public.ts";
 import { parseJson, printJson } from "../../../../shared/fieldpath/json.ts";
 
 const isApp = { kind: "filter", where: ["name"], values: ["app"], isNegated: false } as const;

@@ -1,6 +1,6 @@
 /** An Application whose kustomization has `helmCharts`, while the repository does not configure `--enable-helm`. */
 import { expect, test } from "vitest";
-import { findComparisonFailure } from "../../../../server/repository/deployers/argo/comparisonErrors.ts";
+import { findComparisonFailure } from "../../../../server/desiredState/deployers/argo/comparisonErrors.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 
 const unit = {

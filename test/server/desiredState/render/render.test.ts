@@ -10,9 +10,9 @@ import { expect, test } from "vitest";
 import {
   createKustomizeRenderer,
   type KustomizeRenderOptions,
-} from "../../../../server/repository/render/kustomize/renderer.ts";
-import type { RenderedObject, Rendering } from "../../../../server/repository/render/model.ts";
-import { findFieldSource } from "../../../../server/repository/render/model.ts";
+} from "../../../../server/desiredState/render/kustomize/renderer.ts";
+import type { RenderedObject, Rendering } from "../../../../server/desiredState/render/model.ts";
+import { findFieldSource } from "../../../../server/desiredState/render/model.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { findBundledKind } from "../../../../shared/schema/bundled.ts";

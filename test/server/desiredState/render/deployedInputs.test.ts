@@ -6,9 +6,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { readKustomizationTree } from "../../../../server/desiredState/render/kustomize/layers.ts";
+import { withUnknownSecretValues } from "../../../../server/desiredState/render/kustomize/secretInputs.ts";
 import type { GitSource } from "../../../../server/io/files/public.ts";
-import { readKustomizationTree } from "../../../../server/repository/render/kustomize/layers.ts";
-import { withUnknownSecretValues } from "../../../../server/repository/render/kustomize/secretInputs.ts";
 import { fromPlainJson, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import { cli } from "../../../support/cli.ts";

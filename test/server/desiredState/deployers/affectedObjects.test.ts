@@ -1,7 +1,7 @@
 /** Which objects of a chart go through kustomize for a post-renderer. */
 import { expect, test } from "vitest";
-import { patchAffectedObjects } from "../../../../server/repository/deployers/helm/affectedObjects.ts";
-import type { RenderedObject } from "../../../../server/repository/render/model.ts";
+import { patchAffectedObjects } from "../../../../server/desiredState/deployers/helm/affectedObjects.ts";
+import type { RenderedObject } from "../../../../server/desiredState/render/model.ts";
 import { fromPlainJson, stringAt } from "../../../../shared/fieldpath/value.ts";
 
 function createObject(kind: string, name: string, rest: object = {}, metadata: object = {}): RenderedObject {

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKustomizeRenderer } from "../../../../server/repository/render/kustomize/renderer.ts";
-import { createSharedKustomizeOutputs } from "../../../../server/repository/render/kustomize/sharedOutputs.ts";
+import { createKustomizeRenderer } from "../../../../server/desiredState/render/kustomize/renderer.ts";
+import { createSharedKustomizeOutputs } from "../../../../server/desiredState/render/kustomize/sharedOutputs.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { folderWith } from "../../../support/folder.ts";
 

@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKustomizeRenderer } from "../../../../server/repository/render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../../../../server/desiredState/render/kustomize/renderer.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 const release = `apiVersion: helm.toolkit.fluxcd.io/v2

@@ -1,7 +1,7 @@
 /** After an edit, the incrementally updated rendering must equal a fresh one. */
 import { expect, test } from "vitest";
-import { createKustomizeRenderer } from "../../../../server/repository/render/kustomize/renderer.ts";
-import { applyEditToRendering } from "../../../../server/repository/render/typing.ts";
+import { createKustomizeRenderer } from "../../../../server/desiredState/render/kustomize/renderer.ts";
+import { applyEditToRendering } from "../../../../server/desiredState/render/typing.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 const text = `apiVersion: example.org/v1

@@ -1,11 +1,11 @@
 /** How many runs of Helm a chart takes, and which of them overlap. */
 import path from "node:path";
 import { expect, test, vi } from "vitest";
+import { listChartFilesInFolder, loadChart } from "../../../../server/desiredState/render/helm/chart.ts";
+import { createChartReader } from "../../../../server/desiredState/render/helm/chartFiles.ts";
+import { renderManifest } from "../../../../server/desiredState/render/helm/manifest.ts";
+import type { HelmResult, HelmRunChanges } from "../../../../server/desiredState/render/helm/model.ts";
 import { LRUCache } from "../../../../server/io/caching/lruCache.ts";
-import { listChartFilesInFolder, loadChart } from "../../../../server/repository/render/helm/chart.ts";
-import { createChartReader } from "../../../../server/repository/render/helm/chartFiles.ts";
-import { renderManifest } from "../../../../server/repository/render/helm/manifest.ts";
-import type { HelmResult, HelmRunChanges } from "../../../../server/repository/render/helm/model.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 const configMap = (value: string): string =>

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKeptParents } from "../../../../server/repository/catalog/keptParents.ts";
+import { createKeptParents } from "../../../../server/desiredState/catalog/keptParents.ts";
 import { fromPlainJson, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, namesOf, openCatalog } from "../../../support/catalog.ts";
 

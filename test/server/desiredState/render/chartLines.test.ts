@@ -1,6 +1,6 @@
 /** Which line of an umbrella chart or a kustomization a deleted object is traced to. */
 import { expect, test } from "vitest";
-import { mapRangeThroughEdit } from "../../../../server/repository/render/typing.ts";
+import { mapRangeThroughEdit } from "../../../../server/desiredState/render/typing.ts";
 import { findChartOfLiveObject, type IncludedChart } from "../../../../server/unit/analysis/chartLines.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 

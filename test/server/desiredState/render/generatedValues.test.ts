@@ -1,9 +1,9 @@
 /** YAML that a generator reads from a file keeps the positions that it has in that file. */
 import { expect, test } from "vitest";
-import { fieldAt, parseEmbeddedYaml } from "../../../../server/repository/deployers/locatedFields.ts";
-import { toLocatedValue } from "../../../../server/repository/render/kustomize/sources.ts";
-import { locateValue } from "../../../../server/repository/render/locatedValues.ts";
-import type { FieldSource } from "../../../../server/repository/render/model.ts";
+import { fieldAt, parseEmbeddedYaml } from "../../../../server/desiredState/deployers/locatedFields.ts";
+import { toLocatedValue } from "../../../../server/desiredState/render/kustomize/sources.ts";
+import { locateValue } from "../../../../server/desiredState/render/locatedValues.ts";
+import type { FieldSource } from "../../../../server/desiredState/render/model.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 
 const variable = "$" + "{HOST}";

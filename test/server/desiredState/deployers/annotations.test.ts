@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { ApplyRequest, DeployerConfig } from "../../../../server/repository/deployers/deployer.ts";
-import { adjustApplierForDeployer, resolveApplyPolicy } from "../../../../server/repository/deployers/policy.ts";
+import type { ApplyRequest, DeployerConfig } from "../../../../server/desiredState/deployers/deployer.ts";
+import { adjustApplierForDeployer, resolveApplyPolicy } from "../../../../server/desiredState/deployers/policy.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { type Applier, decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { describeHelmOrArgoHook } from "../../../../shared/ownership/owners/deployers.ts";

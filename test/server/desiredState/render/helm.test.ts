@@ -2,9 +2,9 @@
 import { mkdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { Release } from "../../../../server/repository/render/helm/release.ts";
-import { type ChartOptions, createChartRenderer } from "../../../../server/repository/render/helm/renderer.ts";
-import type { Rendering } from "../../../../server/repository/render/model.ts";
+import type { Release } from "../../../../server/desiredState/render/helm/release.ts";
+import { type ChartOptions, createChartRenderer } from "../../../../server/desiredState/render/helm/renderer.ts";
+import type { Rendering } from "../../../../server/desiredState/render/model.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../../support/helm.ts";

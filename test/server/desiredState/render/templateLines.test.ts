@@ -1,7 +1,7 @@
 /** Which lines of a template get a sentinel, shown as `#`. */
 import { expect, test } from "vitest";
-import { createLineSentinels } from "../../../../server/repository/render/helm/templateLines.ts";
-import { editTemplate } from "../../../../server/repository/render/helm/templateSyntax.ts";
+import { createLineSentinels } from "../../../../server/desiredState/render/helm/templateLines.ts";
+import { editTemplate } from "../../../../server/desiredState/render/helm/templateSyntax.ts";
 
 const templates: Readonly<Record<string, string>> = {
   "keys and items, but not lines that only print": `

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
-import { createFailedStartResult, type ProgramResult } from "../../../../server/io/files/programs/runProgram.ts";
-import { createChartRenderer } from "../../../../server/repository/render/helm/renderer.ts";
+import { createChartRenderer } from "../../../../server/desiredState/render/helm/renderer.ts";
 import {
   createSharedHelmRuns,
   type HelmCommand,
   reuseOrRun,
-} from "../../../../server/repository/render/helm/sharedRuns.ts";
+} from "../../../../server/desiredState/render/helm/sharedRuns.ts";
+import { createFailedStartResult, type ProgramResult } from "../../../../server/io/files/programs/runProgram.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { folderWith } from "../../../support/folder.ts";
 

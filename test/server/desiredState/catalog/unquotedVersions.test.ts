@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { restoreStringScalars } from "../../../../server/repository/deployers/helmfile/writtenText.ts";
-import { parseLocatedObjects } from "../../../../server/repository/deployers/locatedFields.ts";
+import { restoreStringScalars } from "../../../../server/desiredState/deployers/helmfile/writtenText.ts";
+import { parseLocatedObjects } from "../../../../server/desiredState/deployers/locatedFields.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { deployerObject } from "../../../support/catalog.ts";
 import { findRequestedSource } from "../../../support/requestedSources.ts";

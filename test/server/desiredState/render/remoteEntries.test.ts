@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseRemoteResourceUrl } from "../../../../server/repository/render/kustomize/remoteEntries.ts";
+import { parseRemoteResourceUrl } from "../../../../server/desiredState/render/kustomize/remoteEntries.ts";
 
 test.each([
   [

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { toControllerObject } from "../../../../server/repository/deployers/deployer.ts";
-import { parseJqPath } from "../../../../server/repository/deployers/fieldSelectors.ts";
-import { selectIgnoredFields } from "../../../../server/repository/deployers/flux/ignoreRules.ts";
+import { toControllerObject } from "../../../../server/desiredState/deployers/deployer.ts";
+import { parseJqPath } from "../../../../server/desiredState/deployers/fieldSelectors.ts";
+import { selectIgnoredFields } from "../../../../server/desiredState/deployers/flux/ignoreRules.ts";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { objectOf } from "../../../support/snapshots.ts";
 
