@@ -1,13 +1,13 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
 import type { ToolFlag } from "../../shared/deployCommand/command.ts";
+import type { Hidden } from "../applyUnit/hiding/public.ts";
+import { getRunVerdict, listReasonsNotChecked, listSentObjects } from "../applyUnit/plan/public.ts";
+import type { ChangedFile, Plan } from "../applyUnit/types/public.ts";
 import type { ApplyUnit } from "../desiredState/deployers/public.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import type { RemoteSource } from "../io/remoteSources/public.ts";
-import type { Hidden } from "../unit/hiding/public.ts";
-import { getRunVerdict, listReasonsNotChecked, listSentObjects } from "../unit/plan/public.ts";
-import type { ChangedFile, Plan } from "../unit/types/public.ts";
 import type { InputReadResult } from "./inputs/inputs.ts";
 import type { Menu } from "./terminal/menu.ts";
 

@@ -17,10 +17,10 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
+import type { FileFinding, FileFix } from "../../server/applyUnit/types/findings.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/io/cluster/ports.ts";
 import { findKindInCrds, parseCrds } from "../../server/io/files/index/customKinds.ts";
-import type { FileFinding, FileFix } from "../../server/unit/types/findings.ts";
 import type { ManagerIdentity, ObjectWithManagedFields } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { has as holds, iteratePaths } from "../../shared/fieldpath/set.ts";

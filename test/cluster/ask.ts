@@ -2,11 +2,11 @@
 
 import path from "node:path";
 import type { CodeAction, Diagnostic } from "vscode-languageserver/node";
+import type { FileFinding } from "../../server/applyUnit/types/findings.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
-import type { FileFinding } from "../../server/unit/types/findings.ts";
 import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { StatusBarState } from "../../shared/messages.ts";

@@ -2,11 +2,11 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { onTestFinished } from "vitest";
+import type { FileFinding, FileFix } from "../../server/applyUnit/types/public.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { buildUnitTree } from "../../server/editor/views/unitTree.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
-import type { FileFinding, FileFix } from "../../server/unit/types/public.ts";
 import type { StatusBarState } from "../../shared/messages.ts";
 import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 

@@ -9,6 +9,7 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import type { FileFinding } from "../../server/applyUnit/types/findings.ts";
 import { createCatalog } from "../../server/desiredState/catalog/catalog.ts";
 import { listKustomizationFiles } from "../../server/desiredState/catalog/renderings.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
@@ -16,7 +17,6 @@ import type { Session } from "../../server/editor/session/model.ts";
 import { createSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
-import type { FileFinding } from "../../server/unit/types/findings.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
 import { editsOf, findApplyLine, listMenu, type MenuEntry } from "../support/menu.ts";

@@ -1,10 +1,10 @@
 /** Compares our plan of a commit with what the real tool did. */
 
+import { isDeferred, isUncertain } from "../../server/applyUnit/plan/fate.ts";
+import { willUnitFail } from "../../server/applyUnit/plan/summary.ts";
+import type { Plan } from "../../server/applyUnit/types/plan.ts";
+import type { PlannedObject } from "../../server/applyUnit/types/plannedObject.ts";
 import { exitCodes } from "../../server/cli/model.ts";
-import { isDeferred, isUncertain } from "../../server/unit/plan/fate.ts";
-import { willUnitFail } from "../../server/unit/plan/summary.ts";
-import type { Plan } from "../../server/unit/types/plan.ts";
-import type { PlannedObject } from "../../server/unit/types/plannedObject.ts";
 import { type ApplicationComparison, compareApplications } from "./compareApplications.ts";
 import { compareFields, hasChanged } from "./compareFields.ts";
 import { clusterWideKinds, getAt, identify, listAt, type Manifest } from "./manifest.ts";

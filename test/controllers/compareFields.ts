@@ -1,8 +1,8 @@
 /** Compares a predicted object with the one that the tool left: the values, and the owners of those that changed. */
 
+import type { BeforeAfterStates } from "../../server/applyUnit/types/plannedObject.ts";
 import { listFieldOwners, type OwnedField } from "../../server/checks/printers/fieldOwners.ts";
 import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
-import type { BeforeAfterStates } from "../../server/unit/types/plannedObject.ts";
 import { decodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";

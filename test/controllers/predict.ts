@@ -1,6 +1,7 @@
 /** Plans a commit as `check` does, in this process. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import type { Plan } from "../../server/applyUnit/types/plan.ts";
 import { checkCommand } from "../../server/cli/commands/check.ts";
 import { chooseExitCode } from "../../server/cli/exitCode.ts";
 import type { CheckOptions } from "../../server/cli/flags/arguments.ts";
@@ -9,7 +10,6 @@ import { planInputs } from "../../server/cli/inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes } from "../../server/cli/model.ts";
 import type { Cluster } from "../../server/io/cluster/ports.ts";
 import { toolPathEnvVariables } from "../../server/io/files/programs/findTool.ts";
-import type { Plan } from "../../server/unit/types/plan.ts";
 import { withFiles } from "./folders.ts";
 import { printGitDirectory } from "./gitRepository.ts";
 import type { Commit } from "./model.ts";

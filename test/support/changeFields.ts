@@ -1,13 +1,13 @@
 /** Calls the writers of a rendered unit with any change, which no command line can name. */
 import path from "node:path";
 import { expect } from "vitest";
+import type { SetResult } from "../../server/applyUnit/edits/goals/setFields.ts";
+import { setRenderedFields } from "../../server/applyUnit/edits/goals/setFields.ts";
+import { createUnitSession } from "../../server/applyUnit/session/session.ts";
 import { findNamedPaths } from "../../server/checks/fixes/keepLive/namedPaths.ts";
 import type { FieldChange } from "../../server/checks/resolutions/public.ts";
 import { openWorkspace } from "../../server/commit/planner/public.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
-import type { SetResult } from "../../server/unit/edits/goals/setFields.ts";
-import { setRenderedFields } from "../../server/unit/edits/goals/setFields.ts";
-import { createUnitSession } from "../../server/unit/session/session.ts";
 import { fromPlainJson, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type Snapshot } from "../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../shared/ownership/model/stringData.ts";

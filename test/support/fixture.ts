@@ -29,9 +29,9 @@
  * metadata.namespace gets a default.
  */
 
+import { findReinstall } from "../../server/applyUnit/analysis/reinstalls.ts";
 import { findOtherTrackingUnit } from "../../server/desiredState/deployers/otherUnit.ts";
 import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/desiredState/deployers/policy.ts";
-import { findReinstall } from "../../server/unit/analysis/reinstalls.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../shared/manifest/documents.ts";

@@ -2,12 +2,12 @@
  * Lists what the editor offers for a finding: the tried resolutions of a contested field, and the other quick fixes.
  */
 
+import { comesBeforeChoices } from "../../server/applyUnit/queries/public.ts";
+import type { FileFinding, FileFix } from "../../server/applyUnit/types/findings.ts";
+import type { Resolution } from "../../server/applyUnit/types/resolutions.ts";
 import { toFocus } from "../../server/editor/lsp/contestedFields.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { listReviewSteps } from "../../server/editor/views/reviewSteps.ts";
-import { comesBeforeChoices } from "../../server/unit/queries/public.ts";
-import type { FileFinding, FileFix } from "../../server/unit/types/findings.ts";
-import type { Resolution } from "../../server/unit/types/resolutions.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { type Range, rangesTouch } from "../../shared/manifest/model.ts";
 

@@ -1,5 +1,5 @@
+import { listSentObjects, type SentObject } from "../../server/applyUnit/plan/summary.ts";
 import type { Session } from "../../server/editor/session/model.ts";
-import { listSentObjects, type SentObject } from "../../server/unit/plan/summary.ts";
 import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";
 
 type ObjectReport = Omit<SentObject, "snapshot" | "live"> & Pick<Snapshot, "live">;

@@ -1,12 +1,12 @@
 /** Plans as tests read them. */
 
+import { summarizeOutcome } from "../../server/applyUnit/analysis/objectOutcome.ts";
+import { assemblePlan } from "../../server/applyUnit/plan/fragment.ts";
+import { listSentObjects, listSkippedInputs } from "../../server/applyUnit/plan/summary.ts";
+import { describeObjectVerdict } from "../../server/applyUnit/plan/verdicts.ts";
+import type { Plan } from "../../server/applyUnit/types/plan.ts";
 import { createFilesUnit } from "../../server/desiredState/deployers/applyUnit.ts";
 import type { Session } from "../../server/editor/session/model.ts";
-import { summarizeOutcome } from "../../server/unit/analysis/objectOutcome.ts";
-import { assemblePlan } from "../../server/unit/plan/fragment.ts";
-import { listSentObjects, listSkippedInputs } from "../../server/unit/plan/summary.ts";
-import { describeObjectVerdict } from "../../server/unit/plan/verdicts.ts";
-import type { Plan } from "../../server/unit/types/plan.ts";
 import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";
 
 /** The plan of a file that holds only this snapshot's object. */

@@ -4,8 +4,8 @@
  */
 
 import { expect, onTestFinished } from "vitest";
+import type { FileFinding } from "../../server/applyUnit/types/findings.ts";
 import type { Session } from "../../server/editor/session/model.ts";
-import type { FileFinding } from "../../server/unit/types/findings.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import type { Intent } from "../../shared/intents.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";

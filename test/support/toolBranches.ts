@@ -37,12 +37,12 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/io/remoteSources/fetchGit.ts",
     "server/io/remoteSources/gitTags.ts",
   ],
-  "The user's setting of the apply method can mean the helm command.": ["server/unit/analysis/hooks.ts"],
+  "The user's setting of the apply method can mean the helm command.": ["server/applyUnit/analysis/hooks.ts"],
   "Helm applies only charts, so a neighbour that it applies says nothing about a plain file.": [
-    "server/unit/analysis/neighbours.ts",
+    "server/applyUnit/analysis/neighbours.ts",
   ],
   "Helm's release Secrets have one format, whichever tool embeds Helm.": [
-    "server/unit/liveState/releases.ts",
+    "server/applyUnit/liveState/releases.ts",
     "shared/manifest/helmMetadata.ts",
   ],
   "A tool's custom resource is the object that is checked, whichever tool applies it.": [
@@ -51,7 +51,7 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/commit/ordering/brokenReferences.ts",
     "server/commit/ordering/commitView.ts",
     "server/commit/ordering/referenceFindings.ts",
-    "server/unit/plan/unitLinks.ts",
+    "server/applyUnit/plan/unitLinks.ts",
     "shared/ownership/consequences/comparison/settling.ts",
     "shared/ownership/prediction/generatorTemplates.ts",
     "shared/ownership/refusals/references.ts",

@@ -1,10 +1,10 @@
 /** Everything that the editor's owner notes, preview and tree show of an open file. */
 
+import { getViewObjectId } from "../../server/applyUnit/plan/viewIds.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { buildManagerTree } from "../../server/editor/views/managerTree.ts";
 import { buildPreview } from "../../server/editor/views/preview.ts";
 import { buildUnitTree } from "../../server/editor/views/unitTree.ts";
-import { getViewObjectId } from "../../server/unit/plan/viewIds.ts";
 
 export async function collectViews(session: Session, uri: string): Promise<readonly unknown[]> {
   const plans = await session.getPlans(uri, { states: true, snapshots: true });

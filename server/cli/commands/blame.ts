@@ -9,8 +9,8 @@ import { getRecordedType } from "../../../shared/ownership/owners/recordedType.t
 import { listEvidentControllers } from "../../../shared/ownership/owners/roleEvidence.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { findLastChange } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
+import { type Hidden, hideLiveObjects } from "../../applyUnit/hiding/public.ts";
 import { type LiveObjectWithSchema, listFieldOwners, printLiveObjectWithOwners } from "../../checks/printers/public.ts";
-import { type Hidden, hideLiveObjects } from "../../unit/hiding/public.ts";
 import { createOutputFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags/flags.ts";
 import { hidingFlags } from "../flags/hidingFlags.ts";

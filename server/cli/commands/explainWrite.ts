@@ -2,8 +2,8 @@
 
 import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
-import { hideWrite } from "../../unit/hiding/public.ts";
-import { parseRequestBody } from "../../unit/queries/public.ts";
+import { hideWrite } from "../../applyUnit/hiding/public.ts";
+import { parseRequestBody } from "../../applyUnit/queries/public.ts";
 import { failWith } from "../exitCode.ts";
 import type { CheckOptions, ClusterFlags } from "../flags/arguments.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flags/flagGroups.ts";

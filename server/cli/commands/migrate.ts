@@ -5,6 +5,8 @@
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
+import { estimatedRemovalsNote } from "../../applyUnit/plan/public.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
 import {
   describeUndo,
   formatMigrationPlan,
@@ -14,8 +16,6 @@ import {
   planMigration,
   writeUndoScript,
 } from "../../commit/migrate/public.ts";
-import { estimatedRemovalsNote } from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { defaultCheckOptions, type MigrateOptions } from "../flags/arguments.ts";
 import {

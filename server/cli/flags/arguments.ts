@@ -4,12 +4,12 @@ import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
 import type { applyMethods } from "../../../shared/manifest/pathRules.ts";
 import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
 import type { Severity } from "../../../shared/ownership/model/finding.ts";
+import type { UnitFilter } from "../../applyUnit/types/public.ts";
 import type { SkipOptions } from "../../desiredState/deployers/public.ts";
 import type { Release, UpgradeFlags } from "../../desiredState/render/public.ts";
 import type { Impersonation } from "../../io/cluster/config/impersonation.ts";
 import type { HelmCapabilities } from "../../io/cluster/ports.ts";
 import type { FetchPolicy } from "../../io/remoteSources/public.ts";
-import type { UnitFilter } from "../../unit/types/public.ts";
 
 /** Where live objects and schemas come from. */
 export interface ClusterFlags {

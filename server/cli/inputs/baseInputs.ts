@@ -5,6 +5,7 @@
 
 import path from "node:path";
 import { isAddress } from "../../../shared/util/address.ts";
+import type { BaseOfChange } from "../../applyUnit/types/public.ts";
 import {
   confineReads,
   createIgnoreLookup,
@@ -16,7 +17,6 @@ import {
   toMountPath,
   toWorkingTreePath,
 } from "../../io/files/public.ts";
-import type { BaseOfChange } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
 import { describeUnreadable } from "./inputs.ts";

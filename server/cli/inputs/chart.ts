@@ -8,6 +8,8 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
+import { listSentObjects } from "../../applyUnit/plan/public.ts";
+import type { InputFileText, OwnershipService, Plan } from "../../applyUnit/types/public.ts";
 import {
   type ApplyUnit,
   createReleaseUnit,
@@ -17,8 +19,6 @@ import {
 } from "../../desiredState/deployers/public.ts";
 import type { Release } from "../../desiredState/render/public.ts";
 import { type ConfiguredRelease, createProjectConfigs, parseChartReference } from "../../io/files/public.ts";
-import { listSentObjects } from "../../unit/plan/public.ts";
-import type { InputFileText, OwnershipService, Plan } from "../../unit/types/public.ts";
 import type { ChartFlags, CheckOptions } from "../flags/arguments.ts";
 import type { CheckInputs, CliEnvironment } from "../model.ts";
 import { readInputs } from "./inputs.ts";

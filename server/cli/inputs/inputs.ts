@@ -9,6 +9,7 @@ import path from "node:path";
 import { maxFileBytes, mebibyte } from "../../../shared/inputLimits.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isAddress } from "../../../shared/util/address.ts";
+import type { InputFileText } from "../../applyUnit/types/public.ts";
 import { mapConcurrently } from "../../io/async/public.ts";
 import {
   type CrdWithFile,
@@ -25,7 +26,6 @@ import {
   readTextWithoutWaiting,
   statPath,
 } from "../../io/files/public.ts";
-import type { InputFileText } from "../../unit/types/public.ts";
 import { expandArguments } from "./pathArguments.ts";
 
 export interface InputReadResult {

@@ -5,9 +5,9 @@ import { listFlagsWithEffect } from "../../../shared/deployCommand/fields.ts";
 import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
 import { isKubectlApplyManager } from "../../../shared/ownership/owners/appliers/applier.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { listSentObjects } from "../../applyUnit/plan/public.ts";
+import type { Gap, Plan } from "../../applyUnit/types/public.ts";
 import type { KubercApplyFlags } from "../../io/cluster/config/kuberc.ts";
-import { listSentObjects } from "../../unit/plan/public.ts";
-import type { Gap, Plan } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 
 /** Returns a function that adds a gap to each plan that kubectl applies, if the kuberc is not followed. */

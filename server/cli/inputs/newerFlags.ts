@@ -10,8 +10,8 @@ import { parseDeployCommand } from "../../../shared/deployCommand/parseCommand.t
 import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
 import { mebibyte } from "../../../shared/inputLimits.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
 import { findTool, runProgram, type ToolSearchOptions } from "../../io/files/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
 
 /** The tool is asked for its help only if `words` have a flag that we do not know. It gets none of those words. */
 export async function findNewerFlags(

@@ -3,6 +3,15 @@
 import path from "node:path";
 import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
+import { type Hidden, hidePlan } from "../../applyUnit/hiding/public.ts";
+import {
+  countActions,
+  formatUnitCounts,
+  listFindings,
+  listSentObjects,
+  splitPreexisting,
+} from "../../applyUnit/plan/public.ts";
+import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../applyUnit/types/public.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import { openOwnershipService } from "../../commit/planner/public.ts";
 import { isInShard } from "../../commit/selection/shards.ts";
@@ -11,15 +20,6 @@ import type { RenderCaches } from "../../desiredState/catalog/public.ts";
 import { describeOnlyRelease, getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } from "../../io/files/public.ts";
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
-import { type Hidden, hidePlan } from "../../unit/hiding/public.ts";
-import {
-  countActions,
-  formatUnitCounts,
-  listFindings,
-  listSentObjects,
-  splitPreexisting,
-} from "../../unit/plan/public.ts";
-import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { listNotesBesidePlan, listStderrNotes, noteConflictOfDryRun } from "../reports/notes.ts";

@@ -2,6 +2,8 @@
 
 import path from "node:path";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { assemblePlan, createUnrenderedGap, listFindings } from "../../applyUnit/plan/public.ts";
+import type { InputFileText, Plan } from "../../applyUnit/types/public.ts";
 import { createRefusedFileUnit } from "../../desiredState/catalog/public.ts";
 import {
   findInputRefusal,
@@ -13,8 +15,6 @@ import {
   type ReadRefusal,
   type Revision,
 } from "../../io/files/public.ts";
-import { assemblePlan, createUnrenderedGap, listFindings } from "../../unit/plan/public.ts";
-import type { InputFileText, Plan } from "../../unit/types/public.ts";
 import type { CliEnvironment } from "../model.ts";
 import { describeUnreadable } from "./inputs.ts";
 

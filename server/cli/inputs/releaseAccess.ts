@@ -2,10 +2,10 @@
 
 import path from "node:path";
 import { isAddress } from "../../../shared/util/address.ts";
+import type { PlanOptions } from "../../applyUnit/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
-import type { PlanOptions } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
 import { isPersonPresent, isPipeline } from "../terminal/person.ts";

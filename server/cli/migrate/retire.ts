@@ -2,6 +2,8 @@
  * `migrate --retire`: previews the retirement of former deployers, and gives its command or script, and an undo script.
  */
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { countActions, listSentObjects } from "../../applyUnit/plan/public.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
 import { allManagers } from "../../checks/rules/public.ts";
 import {
   formatRetirements,
@@ -11,8 +13,6 @@ import {
   writeRetirementFiles,
 } from "../../commit/migrate/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { countActions, listSentObjects } from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import type { MigrateOptions, RetireOptions } from "../flags/arguments.ts";
 import { planInputs } from "../inputs/planInputs.ts";

@@ -5,9 +5,9 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import type { UnitSession } from "../../applyUnit/session/session.ts";
 import { openObjectSession } from "../../commit/planner/public.ts";
 import type { KindLookup } from "../../io/cluster/ports.ts";
-import type { UnitSession } from "../../unit/session/session.ts";
 import { defaultCheckOptions } from "../flags/arguments.ts";
 import type { FlagGroup } from "../flags/flags.ts";
 import { toSavedLiveFilesOptions } from "../inputs/savedInputs.ts";

@@ -2,6 +2,17 @@
 
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import {
+  describeUnit,
+  type FindingOccurrence,
+  getSubject,
+  isAboutField,
+  isDeferred,
+  isUncertain,
+  listCountedObjects,
+  listRows,
+} from "../../applyUnit/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+import {
   type ChangedObject,
   countUnnamedObjects,
   foldRows,
@@ -12,17 +23,6 @@ import {
   ranks,
 } from "../../checks/printers/public.ts";
 import { removesObject, staysAsLive } from "../../checks/rules/public.ts";
-import {
-  describeUnit,
-  type FindingOccurrence,
-  getSubject,
-  isAboutField,
-  isDeferred,
-  isUncertain,
-  listCountedObjects,
-  listRows,
-} from "../../unit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import { groupFindingsByCause } from "../reports/findingGroups.ts";
 import {
   type FindingLayout,

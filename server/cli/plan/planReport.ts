@@ -2,7 +2,6 @@
 
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { nameObjects } from "../../checks/printers/public.ts";
 import {
   countHooksToRun,
   describeUnappliedChange,
@@ -10,8 +9,9 @@ import {
   explainUncheckedObject,
   foldProblems,
   listVerdictLines,
-} from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
+import { nameObjects } from "../../checks/printers/public.ts";
 import type { PlanRun } from "../model.ts";
 import { printBaseNotes } from "../reports/baseNotes.ts";
 import { printChangedFiles } from "../reports/changedFiles.ts";

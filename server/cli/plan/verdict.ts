@@ -2,7 +2,6 @@
 
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import {
   type ApplyVerdict,
   describeDataLoss,
@@ -14,8 +13,9 @@ import {
   getRunVerdict,
   listFailures,
   listFindings,
-} from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
+import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";
 import { printAdoptionSteps } from "../reports/adoptedReleases.ts";
 import { describeResolveStep } from "../resolve/resolveStep.ts";

@@ -3,8 +3,8 @@
  * place of a finding and a choice for each field.
  */
 
+import type { Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
 import { sharedObject } from "../../checks/rules/public.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 
 export function isAdoptedPlan(plan: Plan): boolean {

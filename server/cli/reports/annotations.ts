@@ -7,8 +7,6 @@ import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import { composeMessageWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import type { NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
-import { getDisplayName, toSlashes } from "../../io/files/public.ts";
 import {
   describeOtherClusters,
   describeOutOfScope,
@@ -16,8 +14,10 @@ import {
   getSubject,
   isForOtherCluster,
   listOutOfScope,
-} from "../../unit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+import type { NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
+import { getDisplayName, toSlashes } from "../../io/files/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { describeWrongCluster } from "./wrongCluster.ts";

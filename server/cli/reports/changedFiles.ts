@@ -9,7 +9,7 @@ import {
   describeUnappliedChange,
   selectListedFiles,
   selectUncountedFiles,
-} from "../../unit/plan/public.ts";
+} from "../../applyUnit/plan/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, notCheckedCode, toRepositoryPath } from "./annotations.ts";

@@ -13,11 +13,11 @@ import {
 import { formatObjectKey, formatShortFieldPath, oldErrorNote } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
+import type { HiddenFinding } from "../../applyUnit/hiding/public.ts";
+import { describeUnit, type FindingOccurrence, getSubject } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlanFinding } from "../../applyUnit/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "../../desiredState/deployers/public.ts";
-import type { HiddenFinding } from "../../unit/hiding/public.ts";
-import { describeUnit, type FindingOccurrence, getSubject } from "../../unit/plan/public.ts";
-import type { Plan, PlanFinding } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import { formatCodeFrame } from "../terminal/codeFrame.ts";
 import { formatDiffLines } from "../terminal/diffLines.ts";

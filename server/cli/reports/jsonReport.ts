@@ -11,9 +11,7 @@ import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
-import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "../../desiredState/deployers/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { Hidden } from "../../unit/hiding/public.ts";
+import type { Hidden } from "../../applyUnit/hiding/public.ts";
 import {
   type ActionCounts,
   countActions,
@@ -24,7 +22,7 @@ import {
   listSentObjects,
   listSkippedInputs,
   type SentObject,
-} from "../../unit/plan/public.ts";
+} from "../../applyUnit/plan/public.ts";
 import type {
   ChangedFile,
   DryRunReport,
@@ -34,7 +32,9 @@ import type {
   PlanAction,
   PlanFinding,
   UnappliedChange,
-} from "../../unit/types/public.ts";
+} from "../../applyUnit/types/public.ts";
+import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "../../desiredState/deployers/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "../model.ts";
 import { type JsonHunk, toJsonHunk } from "../resolve/hunkJson.ts";
 import type { JsonResolution } from "../resolve/resolutionJson.ts";

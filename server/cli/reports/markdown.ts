@@ -8,14 +8,6 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import {
-  brokenReference,
-  invalidValues,
-  podResources,
-  podSecurity,
-  predecessorCollision,
-  removesObject,
-} from "../../checks/rules/public.ts";
-import {
   countActions,
   describeDeferredChanges,
   describeOpenChanges,
@@ -29,8 +21,16 @@ import {
   getVerdict,
   groupUnitsByVerdict,
   losesData,
-} from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
+import {
+  brokenReference,
+  invalidValues,
+  podResources,
+  podSecurity,
+  predecessorCollision,
+  removesObject,
+} from "../../checks/rules/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { type CiAnnotation, dryRunCode, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";

@@ -12,9 +12,6 @@ import {
   formatObjectKey,
 } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { describeApplier } from "../../checks/printers/public.ts";
-import { unknownKind } from "../../checks/rules/public.ts";
-import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import {
   describeOtherClusters,
   estimatedRemovalsNote,
@@ -23,8 +20,11 @@ import {
   listSentObjects,
   listSkippedInputs,
   type SentObject,
-} from "../../unit/plan/public.ts";
-import type { LiveStatus, Plan } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { LiveStatus, Plan } from "../../applyUnit/types/public.ts";
+import { describeApplier } from "../../checks/printers/public.ts";
+import { unknownKind } from "../../checks/rules/public.ts";
+import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";
 import { describeWrongCluster, needsShortReport, shortenNotes } from "./wrongCluster.ts";
 

@@ -3,10 +3,10 @@
 import { dirname } from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { isDeferred, isUncertain } from "../../applyUnit/plan/public.ts";
+import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../applyUnit/types/public.ts";
 import { listFieldOwners, type PrintedObjectYaml, printBeforeAndAfter } from "../../checks/printers/public.ts";
 import { toSlashes } from "../../io/files/public.ts";
-import { isDeferred, isUncertain } from "../../unit/plan/public.ts";
-import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 import type { PlanRequest } from "../inputs/planInputs.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type DiffSide, listDiffLines, printUnifiedDiff } from "../terminal/unifiedDiff.ts";

@@ -5,8 +5,8 @@
 
 import { asMap, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import type { PlannedObject } from "../../applyUnit/types/public.ts";
 import { getIdentityWithoutHash } from "../../desiredState/deployers/public.ts";
-import type { PlannedObject } from "../../unit/types/public.ts";
 
 const trackingKeyPattern = /^(?:kustomize\.toolkit\.fluxcd\.io\/name(?:space)?|argocd\.argoproj\.io\/tracking-id)$/;
 

@@ -1,9 +1,9 @@
 /** The text and JSON reports of `explain-write`: the verdict, each field with its owners, and the consequences. */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Hidden } from "../../applyUnit/hiding/public.ts";
+import type { ExplainedWrite } from "../../applyUnit/types/public.ts";
 import { describeChangedFields, type WriteExplanation } from "../../checks/printers/public.ts";
-import type { Hidden } from "../../unit/hiding/public.ts";
-import type { ExplainedWrite } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import { type JsonOrigin, toJsonOrigin } from "./jsonOrigin.ts";

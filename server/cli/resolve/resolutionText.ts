@@ -2,10 +2,10 @@
 
 import { printFlowStyleEntry } from "../../../shared/manifest/printYaml.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { isAboutField, listRows } from "../../applyUnit/plan/public.ts";
+import { composeResolutionTitle, describeAuthor, listRemarks } from "../../applyUnit/queries/public.ts";
+import type { Plan, PlanFinding, Resolution } from "../../applyUnit/types/public.ts";
 import { describeValues, nameRows } from "../../checks/printers/public.ts";
-import { isAboutField, listRows } from "../../unit/plan/public.ts";
-import { composeResolutionTitle, describeAuthor, listRemarks } from "../../unit/queries/public.ts";
-import type { Plan, PlanFinding, Resolution } from "../../unit/types/public.ts";
 import {
   describeBesideRows,
   type FindingLayout,

@@ -14,8 +14,8 @@ import {
   describeOutOfScope,
   getVerdict,
   listFindings,
-} from "../../unit/plan/public.ts";
-import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import type { DisputedField } from "./choices.ts";
 import { listDryRuns } from "./dryRuns.ts";

@@ -4,10 +4,10 @@ import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts"
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
+import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../applyUnit/queries/public.ts";
+import type { Preview } from "../../applyUnit/types/public.ts";
 import type { PastableCommand } from "../../commit/migrate/public.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";
-import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../unit/queries/public.ts";
-import type { Preview } from "../../unit/types/public.ts";
 import { writeRewrites } from "../fix/rewrites.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { hasRoomFor } from "../reports/findingText.ts";

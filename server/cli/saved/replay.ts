@@ -2,10 +2,10 @@
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
 import { controlledObject } from "../../checks/rules/public.ts";
 import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
 import type { Cluster, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
-import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import { type SavedCluster, toListId, toRequestId } from "./format.ts";
 
 export function createReplayCluster(savedCluster: SavedCluster, file: string): Cluster {

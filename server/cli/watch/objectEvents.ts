@@ -13,9 +13,9 @@ import {
 import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
+import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../applyUnit/liveState/public.ts";
 import type { ObjectReadResult } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../unit/liveState/public.ts";
 import { attributeChanges, type Manager, type OwnerChange, type WatchedValueChange } from "./attribution.ts";
 import { createFightTracker, type Fight } from "./fights.ts";
 

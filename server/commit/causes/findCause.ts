@@ -6,6 +6,7 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { mayBeSecretEdit } from "../../../shared/masking/codeFrames.ts";
 import { collectReachable, getOrCompute } from "../../../shared/util/collections.ts";
+import type { PlanFinding, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
 import { removesObject } from "../../checks/rules/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import {
@@ -17,7 +18,6 @@ import {
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { listFolderAndAncestors, toSlashes } from "../../io/files/public.ts";
-import type { PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { listIncludingFolders, type Sides } from "../changes/changedInputs.ts";
 import type { FormerTexts } from "../placement/unitEvidence.ts";
 import { type Edit, locateSourcePath } from "./edits.ts";

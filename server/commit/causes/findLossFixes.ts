@@ -4,9 +4,6 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { losesClaims } from "../../checks/rules/public.ts";
-import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
-import { isWithin } from "../../io/files/public.ts";
 import type {
   FixStep,
   KeepFix,
@@ -14,7 +11,10 @@ import type {
   PlanFinding,
   PlannedObject,
   PredictedUnit,
-} from "../../unit/types/public.ts";
+} from "../../applyUnit/types/public.ts";
+import { losesClaims } from "../../checks/rules/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
+import { isWithin } from "../../io/files/public.ts";
 import type { Edit } from "./edits.ts";
 import { type Cause, type ChangeSinceBase, isAt } from "./findCause.ts";
 import { renderFormerUnit } from "./formerUnit.ts";

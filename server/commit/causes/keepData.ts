@@ -5,10 +5,10 @@ import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { setValueInYamlText } from "../../../shared/manifest/setValue.ts";
 import type { Protection } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
+import { listEditedTexts, withFileText } from "../../applyUnit/edits/public.ts";
+import type { FixStep, KeepFix } from "../../applyUnit/types/public.ts";
 import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import { type LocatedValue, locateValue } from "../../desiredState/render/public.ts";
-import { listEditedTexts, withFileText } from "../../unit/edits/public.ts";
-import type { FixStep, KeepFix } from "../../unit/types/public.ts";
 import { parseDocuments } from "./edits.ts";
 
 /**

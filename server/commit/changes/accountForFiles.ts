@@ -9,6 +9,8 @@ import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import { willUnitFail } from "../../applyUnit/plan/public.ts";
+import type { ChangedFile, FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../applyUnit/types/public.ts";
 import {
   type ApplyUnit,
   getRepositoryRelativeName,
@@ -23,8 +25,6 @@ import {
   readTextFile,
   toMountPath,
 } from "../../io/files/public.ts";
-import { willUnitFail } from "../../unit/plan/public.ts";
-import type { ChangedFile, FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { UnitChanges } from "./affectedUnits.ts";

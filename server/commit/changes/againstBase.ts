@@ -5,16 +5,7 @@
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import {
-  type ApplyUnit,
-  describeController,
-  getObjectId,
-  getRepositoryRelativeName,
-  getToolProfile,
-  indexObjectKeys,
-} from "../../desiredState/deployers/public.ts";
-import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
-import { createUnitFinding } from "../../unit/builds/public.ts";
+import { createUnitFinding } from "../../applyUnit/builds/public.ts";
 import {
   findOldErrors,
   isForOtherCluster,
@@ -25,8 +16,17 @@ import {
   runUnit,
   toPlan,
   willUnitFail,
-} from "../../unit/plan/public.ts";
-import type { OwnershipService, Plan, PlanOptions, PredictedUnit, UnitFinding } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { OwnershipService, Plan, PlanOptions, PredictedUnit, UnitFinding } from "../../applyUnit/types/public.ts";
+import {
+  type ApplyUnit,
+  describeController,
+  getObjectId,
+  getRepositoryRelativeName,
+  getToolProfile,
+  indexObjectKeys,
+} from "../../desiredState/deployers/public.ts";
+import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
 import { withNote } from "../ordering/model.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";

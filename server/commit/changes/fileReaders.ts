@@ -2,6 +2,7 @@
 
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy, groupByEachKey } from "../../../shared/util/collections.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
 import { uniqueById } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
@@ -10,7 +11,6 @@ import {
   parseSlashMatchingGlob,
 } from "../../desiredState/deployers/public.ts";
 import { listFolderAndAncestors, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { isManifest } from "./buildRecords.ts";
 import { listUnitPaths, type Sides } from "./changedInputs.ts";

@@ -12,11 +12,11 @@ import {
   outlineTemplate,
   outlineValues,
 } from "../../../shared/masking/outlines.ts";
+import type { InputChange, Plan, PlannedObject } from "../../applyUnit/types/public.ts";
 import { getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../desiredState/render/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin, readTextWithin, toComparableText, toMountPath } from "../../io/files/public.ts";
-import type { InputChange, Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { BuildRecords } from "./buildRecords.ts";
 import { listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
 import { listEncryptedChanges } from "./encryptedChanges.ts";

@@ -9,6 +9,7 @@ import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
+import type { InputFileText } from "../../applyUnit/types/public.ts";
 import { getRepositoryRelativeName, unitDiscoveries } from "../../desiredState/deployers/public.ts";
 import {
   findStats,
@@ -22,7 +23,6 @@ import {
   readTextFile,
   toMountPath,
 } from "../../io/files/public.ts";
-import type { InputFileText } from "../../unit/types/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { createTextLoader } from "./changedInputs.ts";
 import { changesFolders, createReachSearch, workflowPattern } from "./openReaders.ts";

@@ -11,6 +11,7 @@ import { isDataLoss, judgeDeletion } from "../../../shared/ownership/consequence
 import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { DataFate } from "../../../shared/ownership/model/data.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import type { ChangedFile } from "../../applyUnit/types/public.ts";
 import { deletionLosesData } from "../../checks/rules/public.ts";
 import {
   type ApplyUnit,
@@ -25,7 +26,6 @@ import {
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { formatKindAndName, isWithin, toWorkingTreePath } from "../../io/files/public.ts";
-import type { ChangedFile } from "../../unit/types/public.ts";
 import { areOtherEnvironments, looksSetAside } from "../placement/environments.ts";
 import { traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { storeController, unknownObjectKey, withTracking } from "../simulation/applyBase.ts";

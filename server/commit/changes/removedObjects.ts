@@ -11,6 +11,8 @@ import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.t
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { createObjectFinding, withFinding } from "../../applyUnit/plan/public.ts";
+import type { Gap, Plan, PlannedObject, RuleSettings, UnappliedChange } from "../../applyUnit/types/public.ts";
 import { describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
 import {
   getIdentityWithoutHash,
@@ -22,8 +24,6 @@ import {
   type SourceLocation,
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { createObjectFinding, withFinding } from "../../unit/plan/public.ts";
-import type { Gap, Plan, PlannedObject, RuleSettings, UnappliedChange } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";
 import type { Sides } from "./changedInputs.ts";
 import { judgeDataInChange } from "./dataKinds.ts";

@@ -9,6 +9,16 @@ import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { isDataLoss } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { DataFate } from "../../../shared/ownership/model/data.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import {
+  assemblePlan,
+  createSourceTexts,
+  getStoredKey,
+  isForOtherCluster,
+  listFindings,
+  losesData,
+  willUnitFail,
+} from "../../applyUnit/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
 import { deletionLosesData, findAbandonedClaims } from "../../checks/rules/public.ts";
 import {
   type ApplyUnit,
@@ -23,16 +33,6 @@ import {
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
-import {
-  assemblePlan,
-  createSourceTexts,
-  getStoredKey,
-  isForOtherCluster,
-  listFindings,
-  losesData,
-  willUnitFail,
-} from "../../unit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { areOtherEnvironments, createRootFinder, getDestinationId } from "../placement/environments.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitChanges } from "./affectedUnits.ts";

@@ -12,13 +12,13 @@ import {
 import { composeAdvice, type FindingStatement, rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { capitalize, formatList, lowerFirst } from "../../../shared/util/text.ts";
+import { createUnitFinding } from "../../applyUnit/builds/public.ts";
+import { losesData } from "../../applyUnit/plan/public.ts";
+import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../../applyUnit/types/public.ts";
 import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
 import { findDeployer, getToolProfile, resolvePrunedObjects } from "../../desiredState/deployers/public.ts";
 import { type RenderProblem, startsWithKeys } from "../../desiredState/render/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { createUnitFinding } from "../../unit/builds/public.ts";
-import { losesData } from "../../unit/plan/public.ts";
-import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../../unit/types/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 import type { Deployment } from "./deployedObjects.ts";

@@ -3,8 +3,8 @@
  * object up.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { Gap, PredictedUnit } from "../../applyUnit/types/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
-import type { Gap, PredictedUnit } from "../../unit/types/public.ts";
 import { listChangedVariables, listUsedVariables } from "./compareBuilds.ts";
 
 export interface UnresolvedInputs {

@@ -14,10 +14,10 @@ import { findBundledKindByName, isNameOfKind } from "../../../shared/schema/kind
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../shared/typed/atPath.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { toFileLocation } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
 import { releaseOwnership, unreadableOwners } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { toFileLocation } from "../../unit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import type { AdvisedOption } from "./failedCommand.ts";
 import type { ApplyError, ApplyFailure, PartialObjectIdentity } from "./parseErrors.ts";
 

@@ -14,6 +14,7 @@ import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { describeUnknownApplier } from "../../../shared/ownership/wording/words.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { createPredictionHider } from "../../applyUnit/hiding/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import {
   allManagers,
@@ -26,7 +27,6 @@ import {
   type RetirementPreview,
 } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { createPredictionHider } from "../../unit/hiding/public.ts";
 
 /** What a retirement does to one object. Holds no live object, since there may be thousands. */
 export interface RetiredObject {

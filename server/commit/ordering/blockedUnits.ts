@@ -1,9 +1,9 @@
 /** Finds the units that never start, because one that they wait for fails, is suspended or is deleted. */
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { isCertainFailure, isDeferred, willUnitFail } from "../../applyUnit/plan/public.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
 import { getObjectId, startsNothing, type UnitDecision } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
 import { findDeletingUnit, findStrandedObject, listContainerDeletions } from "./deletedPrerequisites.ts";
 import type { CommitContext } from "./model.ts";
 import {

@@ -6,6 +6,8 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import { isDeferred, runUnit } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
 import { projectRefuses } from "../../checks/rules/public.ts";
 import {
   findDeployer,
@@ -15,8 +17,6 @@ import {
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView } from "../../io/files/public.ts";
-import { isDeferred, runUnit } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { listDeletedInputs } from "./deletedPrerequisites.ts";
 import type { CommitContext, CommitUnit } from "./model.ts";
 import { listAdoptedObjects } from "./movedObjects.ts";

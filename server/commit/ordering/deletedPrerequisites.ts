@@ -1,10 +1,16 @@
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
+import {
+  createObjectFinding,
+  getStoredKey,
+  isDeferred,
+  isUncertain,
+  withFinding,
+} from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../applyUnit/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import { getObjectId, listValueSources } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { createObjectFinding, getStoredKey, isDeferred, isUncertain, withFinding } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 interface Deletion {

@@ -7,6 +7,9 @@
 
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { createUnitFinding } from "../../applyUnit/builds/public.ts";
+import { isDeferred, runUnit, withFinding } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
 import { removesObject } from "../../checks/rules/public.ts";
 import {
   type ControllerObject,
@@ -17,9 +20,6 @@ import {
   startsNothing,
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { createUnitFinding } from "../../unit/builds/public.ts";
-import { isDeferred, runUnit, withFinding } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { isSameSpec } from "./commitView.ts";
 import { type CommitContext, type PredictAgain, withNote } from "./model.ts";
 import {

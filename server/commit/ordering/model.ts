@@ -1,9 +1,9 @@
 /** What running a commit needs from its caller, who owns the rendering and the cluster. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { Plan, PredictedUnit, RuleSettings } from "../../applyUnit/types/public.ts";
 import type { ApplyUnit, UnitHistory } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView } from "../../io/files/public.ts";
-import type { Plan, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import type { Prerequisite } from "./prerequisites.ts";
 
 /** A unit that was predicted by itself, against the cluster as it is. */

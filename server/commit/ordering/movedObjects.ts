@@ -3,10 +3,10 @@
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { isCertainFailure, isDeferred, willUnitFail } from "../../applyUnit/plan/public.ts";
+import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
 import { findDeployer, getObjectId, type ObjectId, startsNothing } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";
-import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 interface Move {

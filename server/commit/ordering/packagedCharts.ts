@@ -6,11 +6,11 @@
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { createUnitFinding } from "../../applyUnit/builds/public.ts";
+import { markUnknown, runUnit } from "../../applyUnit/plan/public.ts";
+import type { PredictedUnit, RuleSettings } from "../../applyUnit/types/public.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
-import { createUnitFinding } from "../../unit/builds/public.ts";
-import { markUnknown, runUnit } from "../../unit/plan/public.ts";
-import type { PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import type { PredictWithLiveSpec } from "./model.ts";
 
 /**

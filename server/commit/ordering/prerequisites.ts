@@ -11,12 +11,12 @@ import {
 import { enforceLabel } from "../../../shared/ownership/refusals/admission/podSecurity.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import { parseChartCrds } from "../../applyUnit/builds/public.ts";
+import { createObjectFinding, getStoredKey, markRefused, runUnit, withFinding } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../applyUnit/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { type CommitView, formatKindAndName } from "../../io/files/public.ts";
-import { parseChartCrds } from "../../unit/builds/public.ts";
-import { createObjectFinding, getStoredKey, markRefused, runUnit, withFinding } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/public.ts";
 import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 export type Prerequisite = CrdPrerequisite | NamespacePrerequisite | PodPolicyPrerequisite;

@@ -2,9 +2,10 @@
  * A unit that is deleted without its objects, while another one takes them over, is only renamed. Neither step needs a
  * finding.
  */
+
+import { isDeferred } from "../../applyUnit/plan/public.ts";
+import type { PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isDeferred } from "../../unit/plan/public.ts";
-import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { describeUnitByKind } from "./unitOrder.ts";
 
 export function markRenamedUnits(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {

@@ -3,8 +3,9 @@
  * there will sync. Argo CD removes empty values from a child Application only when it syncs that child, so until then
  * the parent stays Synced.
  */
+
+import type { PredictedUnit } from "../../applyUnit/types/public.ts";
 import type { UnitDecision } from "../../desiredState/deployers/public.ts";
-import type { PredictedUnit } from "../../unit/types/public.ts";
 
 export function settleParentsOfRestingUnits(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
   if (!plans.some(({ decision }) => decision?.ifChildrenRest)) return plans;

@@ -1,8 +1,8 @@
 /** Runs the units of one commit together, for deployers whose controllers apply them in a known order. */
 
+import { runUnit } from "../../applyUnit/plan/public.ts";
+import type { Plan, PredictedUnit } from "../../applyUnit/types/public.ts";
 import { createSemaphore } from "../../io/async/public.ts";
-import { runUnit } from "../../unit/plan/public.ts";
-import type { Plan, PredictedUnit } from "../../unit/types/public.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";
 import { createCommitPredictor } from "./commitView.ts";
 import { reportDeletedPrerequisites } from "./deletedPrerequisites.ts";

@@ -3,10 +3,10 @@
  * commit deletes that object first.
  */
 
+import { isCertainFailure, isDeferred, markUnknown } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
 import { startsNothing } from "../../desiredState/deployers/public.ts";
-import { isCertainFailure, isDeferred, markUnknown } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { createUnitOrder, describeUnitByKind, getObjectIdInPlan } from "./unitOrder.ts";
 
 /**

@@ -2,8 +2,9 @@
  * Lists the objects that reinstalling a Helm release deletes, for a release whose own plan cannot show them. That
  * happens if its chart is not fetched or does not render.
  */
+
+import type { PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
-import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { getControllerId } from "./unitOrder.ts";
 
 /**

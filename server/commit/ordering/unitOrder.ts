@@ -3,6 +3,8 @@
 import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { collectReachable, groupBy, memoize } from "../../../shared/util/collections.ts";
+import { getStoredKey } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
@@ -14,8 +16,6 @@ import {
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin } from "../../io/files/public.ts";
-import { getStoredKey } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 
 /** Units are passed as the plans from which the order was created. */
 export interface UnitOrder {

@@ -4,10 +4,10 @@
  */
 
 import { groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
+import type { PlannedObject } from "../../applyUnit/types/public.ts";
 import { uniqueById, type Workspace } from "../../desiredState/catalog/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { searchObjectNames } from "../../io/files/public.ts";
-import type { PlannedObject } from "../../unit/types/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 
 /** Each rival is planned, so only those with the most objects in common are compared. */

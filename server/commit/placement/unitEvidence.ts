@@ -5,11 +5,11 @@
 
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import type { UnitEvidence } from "../../applyUnit/builds/public.ts";
+import { isForOtherCluster } from "../../applyUnit/plan/public.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { isNoFileError, openRevision, type Revision, readTextFile, toMountPath } from "../../io/files/public.ts";
-import type { UnitEvidence } from "../../unit/builds/public.ts";
-import { isForOtherCluster } from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
 import { type Planner, planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 

@@ -1,8 +1,8 @@
 /** The part of a plan that is kept to decide which cluster its unit is for. */
 
+import { listFindings, runUnit, toPlan } from "../../applyUnit/plan/public.ts";
+import type { PlannedObject } from "../../applyUnit/types/public.ts";
 import type { ApplyUnit, Placement } from "../../desiredState/deployers/public.ts";
-import { listFindings, runUnit, toPlan } from "../../unit/plan/public.ts";
-import type { PlannedObject } from "../../unit/types/public.ts";
 import type { PlannedSelection } from "../planner/planSelection.ts";
 
 export interface UnitOutline {

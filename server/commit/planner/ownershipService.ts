@@ -1,11 +1,7 @@
 import { setMaxListeners } from "node:events";
 import path from "node:path";
-import type { Workspace } from "../../desiredState/catalog/public.ts";
-import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
-import type { Cluster } from "../../io/cluster/ports.ts";
-import type { CommitView } from "../../io/files/public.ts";
-import { applyScope, createDuplicateCreationCheck, isForOtherCluster, toPlan } from "../../unit/plan/public.ts";
-import { sharePodPolicyReads } from "../../unit/session/podPolicyReads.ts";
+import { applyScope, createDuplicateCreationCheck, isForOtherCluster, toPlan } from "../../applyUnit/plan/public.ts";
+import { sharePodPolicyReads } from "../../applyUnit/session/podPolicyReads.ts";
 import type {
   BaseOfChange,
   OwnershipService,
@@ -14,7 +10,11 @@ import type {
   PlanOptions,
   PredictedUnit,
   UnitFilter,
-} from "../../unit/types/public.ts";
+} from "../../applyUnit/types/public.ts";
+import type { Workspace } from "../../desiredState/catalog/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
+import type { CommitView } from "../../io/files/public.ts";
 import type { ChangeSinceBase } from "../causes/findCause.ts";
 import { createCauseLocator } from "../causes/locateCauses.ts";
 import { findAffectedUnits } from "../changes/affectedUnits.ts";

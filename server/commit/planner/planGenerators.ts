@@ -5,11 +5,11 @@
 
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { isDeferred } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject, PlanningSession, PlanOptions } from "../../applyUnit/types/public.ts";
 import { type DeployerObjectInFile, listDeployerObjects } from "../../desiredState/catalog/public.ts";
 import { type ApplyUnit, findGeneration, isGenerator } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isDeferred } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject, PlanningSession, PlanOptions } from "../../unit/types/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import type { Planner } from "./planSelection.ts";
 

@@ -10,6 +10,24 @@ import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import type { LastReleaseReader, ReleasePrefetcher } from "../../applyUnit/liveState/public.ts";
+import {
+  createSourceTexts,
+  listFindings,
+  locateSyntaxError,
+  mayBreakOwnReference,
+  planRenderProblems,
+} from "../../applyUnit/plan/public.ts";
+import type {
+  InputFileText,
+  Plan,
+  PlanFinding,
+  PlanningSession,
+  PlanOptions,
+  PredictedUnit,
+  RuleSettings,
+  SessionOptions,
+} from "../../applyUnit/types/public.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import { isFullyTraced, type RenderedUnit, type Workspace } from "../../desiredState/catalog/public.ts";
 import {
@@ -26,24 +44,6 @@ import {
 } from "../../desiredState/render/public.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
-import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/public.ts";
-import {
-  createSourceTexts,
-  listFindings,
-  locateSyntaxError,
-  mayBreakOwnReference,
-  planRenderProblems,
-} from "../../unit/plan/public.ts";
-import type {
-  InputFileText,
-  Plan,
-  PlanFinding,
-  PlanningSession,
-  PlanOptions,
-  PredictedUnit,
-  RuleSettings,
-  SessionOptions,
-} from "../../unit/types/public.ts";
 import { listPrerequisites, type Prerequisite } from "../ordering/prerequisites.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import {

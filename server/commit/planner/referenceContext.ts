@@ -3,10 +3,10 @@
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { Target } from "../../../shared/ownership/refusals/references.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { listWrittenLinks, type WrittenLink } from "../../applyUnit/queries/public.ts";
+import type { PredictedUnit } from "../../applyUnit/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { generatedSourceKind } from "../../io/files/public.ts";
-import { listWrittenLinks, type WrittenLink } from "../../unit/queries/public.ts";
-import type { PredictedUnit } from "../../unit/types/public.ts";
 import type { ReferenceContext } from "../ordering/brokenReferences.ts";
 import { createRootFinder, getDestinationId } from "../placement/environments.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

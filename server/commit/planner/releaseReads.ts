@@ -4,11 +4,11 @@
  */
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
+import type { LastReleaseReader, ReleaseReadResult } from "../../applyUnit/liveState/public.ts";
+import { listSentObjects } from "../../applyUnit/plan/public.ts";
+import type { PlanningSession, PlanOptions } from "../../applyUnit/types/public.ts";
 import { type ApplyUnit, getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { Release, RenderContext } from "../../desiredState/render/public.ts";
-import type { LastReleaseReader, ReleaseReadResult } from "../../unit/liveState/public.ts";
-import { listSentObjects } from "../../unit/plan/public.ts";
-import type { PlanningSession, PlanOptions } from "../../unit/types/public.ts";
 
 export interface HelmReleaseReader {
   /** Render options that let Helm reuse the values stored in the last release. */

@@ -3,8 +3,8 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import type { PlanFinding } from "../../applyUnit/types/public.ts";
 import type { RenderedObject } from "../../desiredState/render/public.ts";
-import type { PlanFinding } from "../../unit/types/public.ts";
 
 /** Undefined if a finding is about no object, and so may need any value. */
 export function collectTracedText(

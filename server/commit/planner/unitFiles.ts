@@ -8,6 +8,8 @@ import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import { parseChartCrds } from "../../applyUnit/builds/public.ts";
+import type { InputFileText } from "../../applyUnit/types/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type CrdWithFile,
@@ -17,8 +19,6 @@ import {
   namespacePattern,
   type WorkspaceFiles,
 } from "../../io/files/public.ts";
-import { parseChartCrds } from "../../unit/builds/public.ts";
-import type { InputFileText } from "../../unit/types/public.ts";
 
 /**
  * Returns a factory for each unit's `Files` view. `inputs` are the files that are checked together: a Namespace in any

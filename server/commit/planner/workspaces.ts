@@ -1,5 +1,6 @@
 /** Opens the indexes and the catalog of a working tree and of its revisions. */
 
+import type { SessionOptions } from "../../applyUnit/types/public.ts";
 import { type CatalogOptions, createCatalog, type Workspace } from "../../desiredState/catalog/public.ts";
 import { createSharedHelmRuns, createSharedKustomizeOutputs } from "../../desiredState/render/public.ts";
 import {
@@ -9,7 +10,6 @@ import {
   toMountPath,
   type WorkspaceFilesOptions,
 } from "../../io/files/public.ts";
-import type { SessionOptions } from "../../unit/types/public.ts";
 import type { ServiceOptions } from "../selection/openUnitTree.ts";
 
 export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "renderings" | "openService"> {

@@ -2,10 +2,10 @@
 
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getOrCompute, groupByEachKey } from "../../../shared/util/collections.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
 import { type InnerUnit, judgeInnerUnit } from "../../desiredState/catalog/public.ts";
 import { type ApplyUnit, getObjectId } from "../../desiredState/deployers/public.ts";
 import type { Rendering } from "../../desiredState/render/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
 import { toEvidence } from "../placement/unitEvidence.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import { type Planner, planSelectedUnit } from "../planner/planSelection.ts";

@@ -1,8 +1,8 @@
 /** Splits the units of a run into shares, which separate jobs check. */
 
 import { createHash } from "node:crypto";
+import type { UnitFilter } from "../../applyUnit/types/public.ts";
 import { type ApplyUnit, unitDiscoveries } from "../../desiredState/deployers/public.ts";
-import type { UnitFilter } from "../../unit/types/public.ts";
 import { getUnitOrdering } from "../ordering/unitOrder.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitSelection } from "./selectUnits.ts";

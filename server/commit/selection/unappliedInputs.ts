@@ -10,6 +10,7 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import { getShellSyntax, quoteShellPath } from "../../../shared/util/shellQuoting.ts";
+import type { InputFileText } from "../../applyUnit/types/public.ts";
 import { listUnitAndAncestors, type UnitCatalog, type Workspace } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
@@ -19,7 +20,6 @@ import {
   type NotCheckedReason,
 } from "../../desiredState/deployers/public.ts";
 import { listFolderAndAncestors, type WorkspaceFiles } from "../../io/files/public.ts";
-import type { InputFileText } from "../../unit/types/public.ts";
 
 /** Whether a file that the user did not name is left out by the kustomizations around it. */
 export function isUnusedInput(

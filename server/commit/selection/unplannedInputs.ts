@@ -2,6 +2,9 @@
 
 import path from "node:path";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
+import { createUnitFinding } from "../../applyUnit/builds/public.ts";
+import { assemblePlan } from "../../applyUnit/plan/public.ts";
+import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../applyUnit/types/public.ts";
 import { buildFails, unusedFile } from "../../checks/rules/public.ts";
 import { getUnitEntryFile, type RenderedUnit, type Workspace } from "../../desiredState/catalog/public.ts";
 import {
@@ -11,9 +14,6 @@ import {
 } from "../../desiredState/deployers/public.ts";
 import { describeUnexpectedError } from "../../desiredState/render/public.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
-import { createUnitFinding } from "../../unit/builds/public.ts";
-import { assemblePlan } from "../../unit/plan/public.ts";
-import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../unit/types/public.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import { findDisabledEntry, isStaticPod } from "./unappliedInputs.ts";
 

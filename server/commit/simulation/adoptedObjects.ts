@@ -1,9 +1,9 @@
 /** A manifest of the base that no deployer reads may have been applied by hand, so its objects may already exist. */
 import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
+import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
 import { getRepositoryRelativeName, isProjectKind } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toMountPath } from "../../io/files/public.ts";
-import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import { hasWrittenObjects } from "../changes/buildRecords.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 import { listDifferences, type ObjectVersion, readWrittenObjects } from "../changes/objectVersions.ts";

@@ -24,6 +24,7 @@ import { predictStoredObject } from "../../../shared/ownership/consequences/comp
 import { isExternalSecret } from "../../../shared/ownership/consequences/externalSecrets.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
+import { listRenderProblems } from "../../applyUnit/builds/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
@@ -36,7 +37,6 @@ import {
 import type { LastReleaseRead } from "../../desiredState/render/public.ts";
 import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { listRenderProblems } from "../../unit/builds/public.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

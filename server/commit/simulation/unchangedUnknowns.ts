@@ -3,10 +3,10 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import type { Gap, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../../desiredState/render/public.ts";
 import { formatKindAndName, type Revision } from "../../io/files/public.ts";
-import type { Gap, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { listChangedReferences, listChangedVariables, usesVariable } from "../changes/compareBuilds.ts";
 
 /**

@@ -4,10 +4,10 @@
  */
 import path from "node:path";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import { losesData } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import { losesData } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 import type { UnitTree } from "../selection/unitTree.ts";

@@ -7,6 +7,8 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import { losesData } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
 import {
   type ApplyUnit,
   describeController,
@@ -14,8 +16,6 @@ import {
   isProjectKind,
   type NotCheckedReason,
 } from "../../desiredState/deployers/public.ts";
-import { losesData } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { ObjectDifference, ObjectVersions } from "../changes/objectVersions.ts";
 import type { UnitUse } from "../changes/unitUse.ts";

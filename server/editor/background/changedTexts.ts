@@ -5,6 +5,7 @@
 
 import path from "node:path";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
+import type { InputFileText } from "../../applyUnit/types/public.ts";
 import { mapConcurrently } from "../../io/async/public.ts";
 import {
   findInputRefusal,
@@ -17,7 +18,6 @@ import {
   projectConfigName,
   readTextFile,
 } from "../../io/files/public.ts";
-import type { InputFileText } from "../../unit/types/public.ts";
 
 export type TextsByPath = ReadonlyMap<string, string>;
 

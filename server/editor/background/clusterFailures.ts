@@ -1,5 +1,6 @@
 /** Records a plan's reads that the cluster did not answer or refused, and retries them to notice a recovery. */
 
+import { getTargetId } from "../../applyUnit/openFiles/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { computeBackoffMs } from "../../io/async/public.ts";
 import type {
@@ -10,7 +11,6 @@ import type {
   ObjectReadResult,
   ReleaseObjects,
 } from "../../io/cluster/ports.ts";
-import { getTargetId } from "../../unit/openFiles/public.ts";
 
 export interface ReadFailure {
   /** The state `refused` may concern only one kind, while the others concern the whole cluster. */

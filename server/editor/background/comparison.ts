@@ -1,11 +1,11 @@
 import type { ChangeBase } from "../../../shared/changeBase.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { selectListedFiles } from "../../applyUnit/plan/public.ts";
+import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../applyUnit/types/public.ts";
 import { createOwnershipService, createPredictionCache, type WorkspaceOptions } from "../../commit/planner/public.ts";
 import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin, type ResolvedProjectConfig, type Revision, toMountPath } from "../../io/files/public.ts";
-import { selectListedFiles } from "../../unit/plan/public.ts";
-import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/public.ts";
 import {
   type Baseline,
   type BaselineKind,

@@ -5,10 +5,10 @@
  * object. Results that came from the cluster, such as a conflict, are kept.
  */
 
+import { isForOtherCluster, losesData } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject, SourceTexts } from "../../applyUnit/types/public.ts";
 import { getObjectId, type ObjectId } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { isForOtherCluster, losesData } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject, SourceTexts } from "../../unit/types/public.ts";
 
 /**
  * The part of a unit's plan against the base revision that is added to its plan against the cluster. "whole" takes the

@@ -3,10 +3,10 @@
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { getClusterObjectId } from "../../applyUnit/openFiles/public.ts";
+import type { SharedDryRuns } from "../../applyUnit/types/public.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { getClusterObjectId } from "../../unit/openFiles/public.ts";
-import type { SharedDryRuns } from "../../unit/types/public.ts";
 
 export interface LiveReads {
   /** A new answer to a dry run counts as a change in the cluster. */

@@ -3,11 +3,17 @@
  */
 
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { findOldErrors, listFindings, losesData, markPreexisting } from "../../applyUnit/plan/public.ts";
+import type {
+  OwnershipService,
+  Plan,
+  PlanFinding,
+  PlannedObject,
+  PredictionCache,
+} from "../../applyUnit/types/public.ts";
 import type { Workspace } from "../../desiredState/catalog/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { Revision } from "../../io/files/public.ts";
-import { findOldErrors, listFindings, losesData, markPreexisting } from "../../unit/plan/public.ts";
-import type { OwnershipService, Plan, PlanFinding, PlannedObject, PredictionCache } from "../../unit/types/public.ts";
 import { isAppliedAsWhole } from "../views/changes/ownProblems.ts";
 
 /** Caches the plans of the base per prediction cache, since both are valid only for the same live objects. */

@@ -5,12 +5,12 @@
 
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { rankByUrgency } from "../../applyUnit/plan/public.ts";
+import type { Plan } from "../../applyUnit/types/public.ts";
 import type { WorkspaceOptions } from "../../commit/planner/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findRepositoryRoot } from "../../io/files/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import { rankByUrgency } from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
 import { type ComparisonPlanner, type ComparisonRequest, createComparisonPlanner } from "./comparison.ts";
 import type { LiveReads } from "./liveReads.ts";
 import type { Changes, ChangesQueries, RepositoryComparison } from "./model.ts";

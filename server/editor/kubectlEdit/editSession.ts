@@ -10,12 +10,12 @@
 
 import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
+import { formatNotChecked } from "../../applyUnit/plan/public.ts";
+import { type QueryContext, readDeployingUnits } from "../../applyUnit/queries/public.ts";
+import type { LocatedHover } from "../../applyUnit/types/public.ts";
 import { buildLiveObjectHover, type Hover, type OriginDetails } from "../../checks/hovers/public.ts";
 import { escapeMarkdown, explainEdit } from "../../checks/printers/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { formatNotChecked } from "../../unit/plan/public.ts";
-import { type QueryContext, readDeployingUnits } from "../../unit/queries/public.ts";
-import type { LocatedHover } from "../../unit/types/public.ts";
 import { buildDetailedHover } from "../queries/originDetails.ts";
 import { listOwnersInText } from "../queries/owners.ts";
 import type { Session } from "../session/model.ts";

@@ -1,10 +1,10 @@
 /** Looks up, in the background, the workspace's lines that set the edited fields. */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { LocatedObject } from "../../applyUnit/openFiles/public.ts";
+import type { QueryContext } from "../../applyUnit/queries/public.ts";
 import type { TracedField } from "../../checks/hovers/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import type { LocatedObject } from "../../unit/openFiles/public.ts";
-import type { QueryContext } from "../../unit/queries/public.ts";
 import { findOriginLine } from "../queries/originDetails.ts";
 
 /** Returns a label such as "apps/web.yaml:31" if it has been found, and otherwise starts the search. */

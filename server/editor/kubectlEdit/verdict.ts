@@ -3,8 +3,8 @@
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { formatCount, lowerFirst, toSanitizedLine } from "../../../shared/util/text.ts";
+import type { FileFinding, LocatedLens } from "../../applyUnit/types/public.ts";
 import { describeWriteSequel, type EditExplanation, findGravestEffect } from "../../checks/printers/public.ts";
-import type { FileFinding, LocatedLens } from "../../unit/types/public.ts";
 import type { EditedObject, UncomparedObject } from "./editedObjects.ts";
 
 export interface ExplainedObject extends EditedObject {

@@ -13,9 +13,9 @@ import {
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { getViewObjectId } from "../../applyUnit/plan/public.ts";
+import type { FileFinding, LensStep, LocatedLens } from "../../applyUnit/types/public.ts";
 import { exportFixName, removeServerSetFields } from "../../checks/fixes/public.ts";
-import { getViewObjectId } from "../../unit/plan/public.ts";
-import type { FileFinding, LensStep, LocatedLens } from "../../unit/types/public.ts";
 import type { LensCommand, LensRow } from "./lensRows.ts";
 
 /** A lens is plain grey text, so the light bulb icon marks the one that applies a fix. */

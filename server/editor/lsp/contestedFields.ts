@@ -10,9 +10,9 @@
 import type { FieldOffers, Offer } from "../../../shared/intents.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { ReviewFocus } from "../../../shared/protocol/review.ts";
+import type { TriedField } from "../../applyUnit/queries/public.ts";
+import type { FileFinding } from "../../applyUnit/types/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import type { TriedField } from "../../unit/queries/public.ts";
-import type { FileFinding } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 
 /** A finding with its offers as proposed, before simulation. `getOffers` returns those that are still valid. */

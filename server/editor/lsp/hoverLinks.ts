@@ -14,9 +14,9 @@ import {
   type UseProposalParams,
   useProposalCommand,
 } from "../../../shared/messages.ts";
+import type { LocatedHover } from "../../applyUnit/types/public.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
 import { escapeMarkdown, formatLink } from "../../checks/printers/public.ts";
-import type { LocatedHover } from "../../unit/types/public.ts";
 
 /** The maximum number of fixes linked in a hover. The others remain available in the editor's quick fix menu. */
 const maxLinkedFixes = 3;

@@ -6,6 +6,9 @@ import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } 
 import { predictMigration } from "../../../shared/ownership/consequences/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
+import { listSentObjects } from "../../applyUnit/plan/public.ts";
+import { explainNoLiveObject } from "../../applyUnit/queries/public.ts";
+import type { InputFileText } from "../../applyUnit/types/public.ts";
 import { buildMigrationDiff } from "../../checks/printers/public.ts";
 import {
   describeMigrationVerdict,
@@ -19,9 +22,6 @@ import {
 } from "../../commit/migrate/public.ts";
 import type { Log } from "../../io/cluster/ports.ts";
 import { getErrorCode, isMissingPathError, readTextFile } from "../../io/files/public.ts";
-import { listSentObjects } from "../../unit/plan/public.ts";
-import { explainNoLiveObject } from "../../unit/queries/public.ts";
-import type { InputFileText } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { toFilePath, toFilePaths } from "./editorSettings.ts";
 

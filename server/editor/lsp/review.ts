@@ -16,10 +16,10 @@ import {
   reviewRequest,
 } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { takeFingerprint } from "../../applyUnit/queries/public.ts";
+import type { Resolution, UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
-import { takeFingerprint } from "../../unit/queries/public.ts";
-import type { Resolution, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { followAcceptedReview } from "../store/acceptedReview.ts";
 import { narrowToRemovals } from "../views/removalReview.ts";

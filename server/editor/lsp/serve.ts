@@ -10,9 +10,9 @@ import {
   type WorkspaceFolder,
 } from "vscode-languageserver";
 import { fetchHostNotAllowedNotification, releaseConsentNotification } from "../../../shared/messages.ts";
+import type { SessionOptions } from "../../applyUnit/types/public.ts";
 import type { Cluster, Log, SignInHost } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import type { SessionOptions } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { openSession } from "../session/openSession.ts";
 import { type ClientAbilities, readClientAbilities } from "./abilities.ts";

@@ -18,7 +18,6 @@ import {
   unitProblemsRequest,
 } from "../../../shared/protocol/units.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
-import { printBeforeAndAfter } from "../../checks/printers/public.ts";
 import {
   foldProblems,
   formatActionCounts,
@@ -27,8 +26,9 @@ import {
   getViewObjectId,
   listFindingsForEditor,
   toFileLocation,
-} from "../../unit/plan/public.ts";
-import { buildLiveObjectResponse } from "../../unit/queries/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import { buildLiveObjectResponse } from "../../applyUnit/queries/public.ts";
+import { printBeforeAndAfter } from "../../checks/printers/public.ts";
 import { describeHarmfulChanges } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";
 import type { UnitWithPlans } from "../store/model.ts";

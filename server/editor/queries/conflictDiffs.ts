@@ -6,6 +6,10 @@ import { endOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { getHunkPathInFile } from "../../../shared/ownership/wording/buildFieldDiff.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { listObjectsOfFile } from "../../applyUnit/analysis/public.ts";
+import type { LocatedObject, OpenFile } from "../../applyUnit/openFiles/public.ts";
+import { type QueryContext, rankScopes } from "../../applyUnit/queries/public.ts";
+import type { FileFinding } from "../../applyUnit/types/public.ts";
 import {
   buildDisputeDiff,
   type Dispute,
@@ -14,10 +18,6 @@ import {
   listDisputeHunks,
 } from "../../checks/resolutions/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
-import { listObjectsOfFile } from "../../unit/analysis/public.ts";
-import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
-import { type QueryContext, rankScopes } from "../../unit/queries/public.ts";
-import type { FileFinding } from "../../unit/types/public.ts";
 import type { LocatedLiveValue } from "../session/model.ts";
 import { describeLiveValue } from "./liveValueText.ts";
 

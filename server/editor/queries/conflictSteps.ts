@@ -3,11 +3,11 @@
  * rendered or simulated.
  */
 
+import { type FileAnalyzer, locateDocumentFindings } from "../../applyUnit/analysis/public.ts";
+import { locateFindingInFile, type UnitBuild } from "../../applyUnit/builds/public.ts";
+import type { LocatedObject, OpenFile } from "../../applyUnit/openFiles/public.ts";
+import type { LensStep } from "../../applyUnit/types/public.ts";
 import { applyConflict } from "../../checks/rules/public.ts";
-import { type FileAnalyzer, locateDocumentFindings } from "../../unit/analysis/public.ts";
-import { locateFindingInFile, type UnitBuild } from "../../unit/builds/public.ts";
-import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
-import type { LensStep } from "../../unit/types/public.ts";
 
 /** The conflicts to locate are limited, because finding the source of one may parse its object again. */
 const maxLocatedConflicts = 20;

@@ -1,15 +1,15 @@
 /** The findings shown in an open file. */
 
-import { listBuilds, listDocumentsFromFile, type UnitBuild } from "../../unit/builds/public.ts";
-import type { OpenFile } from "../../unit/openFiles/public.ts";
-import { isDecidedByComparison } from "../../unit/plan/public.ts";
+import { listBuilds, listDocumentsFromFile, type UnitBuild } from "../../applyUnit/builds/public.ts";
+import type { OpenFile } from "../../applyUnit/openFiles/public.ts";
+import { isDecidedByComparison } from "../../applyUnit/plan/public.ts";
 import {
   listShownFindings,
   listUnitFindingsIn,
   outlineFileUnits,
   type QueryContext,
-} from "../../unit/queries/public.ts";
-import type { FileFinding, Plan } from "../../unit/types/public.ts";
+} from "../../applyUnit/queries/public.ts";
+import type { FileFinding, Plan } from "../../applyUnit/types/public.ts";
 
 /**
  * The most objects that a file may have for its diagnostics to be computed ahead of the rest of its overlay. A larger

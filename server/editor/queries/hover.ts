@@ -2,13 +2,7 @@
 
 import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
 import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { exportFixName, listHoverLinkFixes } from "../../checks/fixes/public.ts";
-import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../../checks/hovers/public.ts";
-import { escapeMarkdown } from "../../checks/printers/public.ts";
-import { removesObject } from "../../checks/rules/public.ts";
-import { getObjectId } from "../../desiredState/deployers/public.ts";
-import { raceAbort } from "../../io/async/public.ts";
-import { type FileAnalyzer, listFixesInRange } from "../../unit/analysis/public.ts";
+import { type FileAnalyzer, listFixesInRange } from "../../applyUnit/analysis/public.ts";
 import {
   adaptHoverToSource,
   buildOverriddenValueHover,
@@ -17,9 +11,9 @@ import {
   listBuilds,
   listFindingsFromFile,
   type UnitBuild,
-} from "../../unit/builds/public.ts";
-import { approveUnrendered } from "../../unit/edits/public.ts";
-import { toSavedAnswer, usesEmbeddedManagedFields } from "../../unit/liveState/public.ts";
+} from "../../applyUnit/builds/public.ts";
+import { approveUnrendered } from "../../applyUnit/edits/public.ts";
+import { toSavedAnswer, usesEmbeddedManagedFields } from "../../applyUnit/liveState/public.ts";
 import {
   hasUnparsedRanges,
   isComparedWithLive,
@@ -28,13 +22,13 @@ import {
   mapRangeToCurrentText,
   type OpenFile,
   type YamlDocument,
-} from "../../unit/openFiles/public.ts";
+} from "../../applyUnit/openFiles/public.ts";
 import {
   describeObjectVerdict,
   explainSkippedFileRole,
   formatNotChecked,
   listFindings,
-} from "../../unit/plan/public.ts";
+} from "../../applyUnit/plan/public.ts";
 import {
   isRenderedPosition,
   listFixesInScope,
@@ -42,8 +36,14 @@ import {
   planEnclosingUnit,
   type QueryContext,
   type ReadObject,
-} from "../../unit/queries/public.ts";
-import type { DryRunReport, LocatedHover, Plan, PlannedObject, ProposedFix } from "../../unit/types/public.ts";
+} from "../../applyUnit/queries/public.ts";
+import type { DryRunReport, LocatedHover, Plan, PlannedObject, ProposedFix } from "../../applyUnit/types/public.ts";
+import { exportFixName, listHoverLinkFixes } from "../../checks/fixes/public.ts";
+import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../../checks/hovers/public.ts";
+import { escapeMarkdown } from "../../checks/printers/public.ts";
+import { removesObject } from "../../checks/rules/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
+import { raceAbort } from "../../io/async/public.ts";
 import type { ShownPlansFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/shownPlans.ts";
 import { buildDetailedHover } from "./originDetails.ts";

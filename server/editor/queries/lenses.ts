@@ -5,10 +5,9 @@
 
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { getToolProfile, startsNothing } from "../../desiredState/deployers/public.ts";
-import { listObjectsOfFile } from "../../unit/analysis/public.ts";
-import { isOwnUnit, listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/public.ts";
-import { findDocumentAt, type OpenFile } from "../../unit/openFiles/public.ts";
+import { listObjectsOfFile } from "../../applyUnit/analysis/public.ts";
+import { isOwnUnit, listDocumentsFromFile, mapLensesToSourceFile } from "../../applyUnit/builds/public.ts";
+import { findDocumentAt, type OpenFile } from "../../applyUnit/openFiles/public.ts";
 import {
   appendVerdict,
   describeObjectVerdict,
@@ -19,9 +18,10 @@ import {
   isDeferred,
   listFailures,
   rankByUrgency,
-} from "../../unit/plan/public.ts";
-import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../unit/queries/public.ts";
-import type { LocatedLens, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../applyUnit/queries/public.ts";
+import type { LocatedLens, Plan, PlanAction, PlannedObject } from "../../applyUnit/types/public.ts";
+import { getToolProfile, startsNothing } from "../../desiredState/deployers/public.ts";
 import { listConflictSteps } from "./conflictSteps.ts";
 import { listGapSteps, markObjectLens, markUnitLens } from "./lensMarks.ts";
 import { needsHelmReleaseChoice } from "./unitStatus.ts";

@@ -14,6 +14,9 @@ import type { OriginSource } from "../../../shared/ownership/model/origin.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { findPlaceOfChange } from "../../../shared/ownership/wording/originText.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { LocatedObject, OpenFile } from "../../applyUnit/openFiles/public.ts";
+import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import { type ReadObject, readDeployingUnits } from "../../applyUnit/queries/public.ts";
 import type { Hover, OriginDetails, TracedField } from "../../checks/hovers/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
@@ -24,9 +27,6 @@ import {
 import { findFieldSource } from "../../desiredState/render/public.ts";
 import { raceAbort } from "../../io/async/public.ts";
 import { isWithin } from "../../io/files/public.ts";
-import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
-import type { QueryContext } from "../../unit/queries/public.ts";
-import { type ReadObject, readDeployingUnits } from "../../unit/queries/public.ts";
 import { renderWorkspaceRelease } from "./releaseSources.ts";
 
 /** Limits the builds for one hover, where each cluster has a Kustomization or Application of the same name. */

@@ -6,12 +6,12 @@ import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/
 import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
+import type { FileAnalyzer } from "../../applyUnit/analysis/public.ts";
+import { listBuilds, type UnitBuild } from "../../applyUnit/builds/public.ts";
+import { mapOffsetToLastParse, type OpenFile, type YamlDocument } from "../../applyUnit/openFiles/public.ts";
+import type { QueryContext } from "../../applyUnit/queries/public.ts";
 import { describeLineOwners } from "../../checks/hovers/public.ts";
 import type { FieldSource } from "../../desiredState/render/public.ts";
-import type { FileAnalyzer } from "../../unit/analysis/public.ts";
-import { listBuilds, type UnitBuild } from "../../unit/builds/public.ts";
-import { mapOffsetToLastParse, type OpenFile, type YamlDocument } from "../../unit/openFiles/public.ts";
-import type { QueryContext } from "../../unit/queries/public.ts";
 import type { LocatedFieldOwners } from "../session/model.ts";
 
 export function listLineOwners(

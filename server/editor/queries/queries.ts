@@ -5,7 +5,7 @@
 
 import { fileURLToPath } from "node:url";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
-import { findHelmReleaseOfObject } from "../../unit/liveState/public.ts";
+import { findHelmReleaseOfObject } from "../../applyUnit/liveState/public.ts";
 import {
   buildLiveObjectDocument,
   compareField,
@@ -17,8 +17,8 @@ import {
   previewMigration,
   type QueryContext,
   tryField,
-} from "../../unit/queries/public.ts";
-import type { ObjectQueries } from "../../unit/types/public.ts";
+} from "../../applyUnit/queries/public.ts";
+import type { ObjectQueries } from "../../applyUnit/types/public.ts";
 import type { EditorQueries } from "../session/model.ts";
 import { findConflictDiff, listLiveValues } from "./conflictDiffs.ts";
 import { listDiagnostics } from "./diagnostics.ts";

@@ -23,8 +23,8 @@ import {
   listPatchWarnings,
   listVerdictLines,
   needsApplierChoice,
-} from "../../unit/plan/public.ts";
-import type { Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { Plan, PlanAction, PlannedObject } from "../../applyUnit/types/public.ts";
 
 export interface PlanStatus extends StatusBarState {
   /**

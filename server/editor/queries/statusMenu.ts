@@ -16,22 +16,27 @@ import { getApplyMethod, mayApplyManifests } from "../../../shared/ownership/own
 import { describeLiveSource, describeNamespaceOrigin } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { describeApplier } from "../../checks/printers/public.ts";
-import type { ClusterTarget } from "../../io/cluster/ports.ts";
-import type { ResolvedProjectConfig } from "../../io/files/public.ts";
-import { listObjectsOfFile } from "../../unit/analysis/public.ts";
-import { listBuilds, locateObjectSource, type UnitBuild } from "../../unit/builds/public.ts";
-import { findHelmReleaseOfObject } from "../../unit/liveState/public.ts";
-import { isComparedWithLive, type LocatedObject, type OpenFile } from "../../unit/openFiles/public.ts";
+import { listObjectsOfFile } from "../../applyUnit/analysis/public.ts";
+import { listBuilds, locateObjectSource, type UnitBuild } from "../../applyUnit/builds/public.ts";
+import { findHelmReleaseOfObject } from "../../applyUnit/liveState/public.ts";
+import { isComparedWithLive, type LocatedObject, type OpenFile } from "../../applyUnit/openFiles/public.ts";
 import {
   getVerdict,
   listFindingsForEditor,
   needsApplierChoice,
   toFileLocation,
   toUri,
-} from "../../unit/plan/public.ts";
-import { outlineFileUnits, planEnclosingUnit, planOpenFile, type QueryContext } from "../../unit/queries/public.ts";
-import type { LiveStatus, Plan } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import {
+  outlineFileUnits,
+  planEnclosingUnit,
+  planOpenFile,
+  type QueryContext,
+} from "../../applyUnit/queries/public.ts";
+import type { LiveStatus, Plan } from "../../applyUnit/types/public.ts";
+import { describeApplier } from "../../checks/printers/public.ts";
+import type { ClusterTarget } from "../../io/cluster/ports.ts";
+import type { ResolvedProjectConfig } from "../../io/files/public.ts";
 import type { ShownPlansFinder } from "../store/model.ts";
 import { describeFileStatus, listUnitStatuses, needsHelmReleaseChoice } from "./unitStatus.ts";
 

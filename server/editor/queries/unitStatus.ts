@@ -6,10 +6,9 @@
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { isChartRole } from "../../io/files/public.ts";
-import { findUnitProblem, isOwnUnit } from "../../unit/builds/public.ts";
-import { isLiveDumpWithoutFindings } from "../../unit/liveState/public.ts";
-import type { OpenFile } from "../../unit/openFiles/public.ts";
+import { findUnitProblem, isOwnUnit } from "../../applyUnit/builds/public.ts";
+import { isLiveDumpWithoutFindings } from "../../applyUnit/liveState/public.ts";
+import type { OpenFile } from "../../applyUnit/openFiles/public.ts";
 import {
   estimatedRemovalsNote,
   formatNotChecked,
@@ -17,13 +16,14 @@ import {
   getVerdict,
   listSkippedDocuments,
   prefixUnitName,
-} from "../../unit/plan/public.ts";
+} from "../../applyUnit/plan/public.ts";
 import {
   outlineFileUnits,
   type PlannedFileUnit,
   planEnclosingUnit,
   type QueryContext,
-} from "../../unit/queries/public.ts";
+} from "../../applyUnit/queries/public.ts";
+import { isChartRole } from "../../io/files/public.ts";
 import { describePlanStatus, iconsByUrgency, type PlanStatus, rankIcon } from "./statusItem.ts";
 
 interface UnitStatus extends PlanStatus, PlannedFileUnit {

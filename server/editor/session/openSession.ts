@@ -1,13 +1,13 @@
 /** Wires the disk, the catalog, the analysis and the editor's queries together. */
 
+import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import { createUnitSession } from "../../applyUnit/session/session.ts";
+import type { SessionOptions } from "../../applyUnit/types/public.ts";
 import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../commit/planner/public.ts";
 import { createSharedKustomizeOutputs } from "../../desiredState/render/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { createKubercReader } from "../../io/cluster/config/kubercSupport.ts";
 import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
-import type { QueryContext } from "../../unit/queries/public.ts";
-import { createUnitSession } from "../../unit/session/session.ts";
-import type { SessionOptions } from "../../unit/types/public.ts";
 import { withChanges } from "../background/changeSession.ts";
 import { createLiveReads } from "../background/liveReads.ts";
 import { withKubectlEdits } from "../kubectlEdit/editSession.ts";

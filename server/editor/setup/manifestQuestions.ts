@@ -7,14 +7,14 @@ import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { isWithin } from "../../io/files/public.ts";
-import type { UnitBuild } from "../../unit/builds/public.ts";
+import type { UnitBuild } from "../../applyUnit/builds/public.ts";
 import {
   findMissingObjects,
   formatNamespaces,
   listCommandSnapshots,
   searchOtherNamespaces,
-} from "../../unit/queries/public.ts";
+} from "../../applyUnit/queries/public.ts";
+import { isWithin } from "../../io/files/public.ts";
 import type { ManifestDeployment, ManifestInput } from "./deployments.ts";
 import { toEntry } from "./entries.ts";
 import type { SetupProposal, SetupQuestion, SetupScope } from "./model.ts";

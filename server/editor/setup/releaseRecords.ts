@@ -8,11 +8,11 @@ import path from "node:path";
 import { parseChartLabel } from "../../../shared/manifest/helmMetadata.ts";
 import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { getReleaseId } from "../../applyUnit/liveState/public.ts";
+import type { QueryContext } from "../../applyUnit/queries/public.ts";
 import { createSemaphore } from "../../io/async/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
-import { getReleaseId } from "../../unit/liveState/public.ts";
-import type { QueryContext } from "../../unit/queries/public.ts";
 import type { ReleaseRecord, ReleaseRecords } from "./model.ts";
 import { digestValues } from "./valueDigests.ts";
 

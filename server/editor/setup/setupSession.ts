@@ -12,9 +12,9 @@
 import type { PastedCommandResponse, StatusBarState } from "../../../shared/messages.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
+import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import type { LensStep, LocatedLens, ProposalLink } from "../../applyUnit/types/public.ts";
 import { projectConfigName } from "../../io/files/public.ts";
-import type { QueryContext } from "../../unit/queries/public.ts";
-import type { LensStep, LocatedLens, ProposalLink } from "../../unit/types/public.ts";
 import { needsHelmReleaseChoice } from "../queries/unitStatus.ts";
 import type { Session } from "../session/model.ts";
 import type { SetupQuestion } from "./model.ts";

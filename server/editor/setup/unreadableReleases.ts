@@ -1,11 +1,11 @@
 /** Offers the releases that a chart has in the cluster, where those that the repository declares cannot be read. */
 
 import path from "node:path";
+import { type FileUnit, isOwnUnit } from "../../applyUnit/builds/public.ts";
+import type { OpenFile } from "../../applyUnit/openFiles/public.ts";
+import type { QueryContext } from "../../applyUnit/queries/public.ts";
 import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import { isChartRole, isWithin } from "../../io/files/public.ts";
-import { type FileUnit, isOwnUnit } from "../../unit/builds/public.ts";
-import type { OpenFile } from "../../unit/openFiles/public.ts";
-import type { QueryContext } from "../../unit/queries/public.ts";
 import type { SetupQuestion, SetupScope } from "./model.ts";
 import { findEnclosingChart } from "./releaseCharts.ts";
 import { askForRelease, propose, type SourcedRelease, toReleaseQuestion } from "./releaseQuestions.ts";

@@ -14,8 +14,8 @@ import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../shared/ownership
 import { splitDifference } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
-import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 
 export interface ChosenValue {
   readonly objectId: string;

@@ -7,14 +7,6 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { compareSeverities } from "../../../shared/ownership/model/finding.ts";
 import { groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import {
-  hasIgnoreComment,
-  removesObject,
-  serverWarning,
-  undeployedFile,
-  unusedFile,
-} from "../../checks/rules/public.ts";
-import { getObjectId } from "../../desiredState/deployers/public.ts";
-import {
   foldProblems,
   getViewFindingId,
   isForOtherCluster,
@@ -23,8 +15,16 @@ import {
   listOccurrences,
   losesData,
   toUri,
-} from "../../unit/plan/public.ts";
-import type { FileFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { FileFinding, Plan, PlanFinding } from "../../applyUnit/types/public.ts";
+import {
+  hasIgnoreComment,
+  removesObject,
+  serverWarning,
+  undeployedFile,
+  unusedFile,
+} from "../../checks/rules/public.ts";
+import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { decidesObject, listPlansOfFile } from "./shownPlans.ts";
 
 /** How the plan revises the findings of a text. */

@@ -13,9 +13,9 @@
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { getVerdict, getViewObjectId } from "../../applyUnit/plan/public.ts";
+import type { ObjectQueries, Plan, PlanOptions, SessionHost } from "../../applyUnit/types/public.ts";
 import { readTextFile } from "../../io/files/public.ts";
-import { getVerdict, getViewObjectId } from "../../unit/plan/public.ts";
-import type { ObjectQueries, Plan, PlanOptions, SessionHost } from "../../unit/types/public.ts";
 import type { Changes, ChangesQueries } from "../background/model.ts";
 import { selectFilePlans } from "../views/changes/filePlans.ts";
 import type { FileSyntaxError, Obstacle, PlanSnapshot, PlanWithOrigin, ShownPlans, UnitWithPlans } from "./model.ts";

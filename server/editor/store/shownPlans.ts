@@ -10,10 +10,10 @@
  */
 
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
+import { getVerdict, isForOtherCluster, listFindings, losesData } from "../../applyUnit/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
-import { getVerdict, isForOtherCluster, listFindings, losesData } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 import { isHarm, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
 import type { PlanSnapshot, ShownPlans } from "./model.ts";

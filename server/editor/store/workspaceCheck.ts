@@ -1,10 +1,16 @@
 /** Runs Check Workspace, and runs it again when its files change. */
 
+import { assemblePlan } from "../../applyUnit/plan/public.ts";
+import type {
+  InputFileText,
+  OwnershipService,
+  Plan,
+  PlanOptions,
+  PredictionCache,
+} from "../../applyUnit/types/public.ts";
 import { createPredictionCache } from "../../commit/planner/public.ts";
 import { createFilesUnit } from "../../desiredState/deployers/public.ts";
 import { getErrorCode, isMissingPathError } from "../../io/files/public.ts";
-import { assemblePlan } from "../../unit/plan/public.ts";
-import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/public.ts";
 import { analyzeInSlices } from "../background/yielding.ts";
 import type { CheckResult } from "./model.ts";
 import { listPlansOfFile } from "./shownPlans.ts";

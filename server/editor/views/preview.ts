@@ -7,8 +7,6 @@ import { getManagerDisplayName } from "../../../shared/ownership/owners/managers
 import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../../shared/protocol/preview.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import { composeDiff, type ObjectBeforeAndAfter } from "../../checks/printers/public.ts";
-import { applyConflict } from "../../checks/rules/public.ts";
 import {
   describeObjectVerdict,
   formatActionCounts,
@@ -20,8 +18,10 @@ import {
   isUnitFailure,
   makeIdsUnique,
   toFileLocation,
-} from "../../unit/plan/public.ts";
-import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
+} from "../../applyUnit/plan/public.ts";
+import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+import { composeDiff, type ObjectBeforeAndAfter } from "../../checks/printers/public.ts";
+import { applyConflict } from "../../checks/rules/public.ts";
 import { isComparedWithBase } from "./unitTree.ts";
 
 /**

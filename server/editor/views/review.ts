@@ -2,11 +2,11 @@
 
 import type { ConsequenceGroup, Review, ReviewProblem, ReviewRow } from "../../../shared/protocol/review.ts";
 import { formatCount, formatList, replaceUnsafeCharacters, toSanitizedLine } from "../../../shared/util/text.ts";
+import { hideChanges } from "../../applyUnit/hiding/public.ts";
+import { describeOpenChoices, describeWhatNewClusterLacks } from "../../applyUnit/queries/public.ts";
+import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
 import { exportFixName } from "../../checks/fixes/public.ts";
 import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
-import { hideChanges } from "../../unit/hiding/public.ts";
-import { describeOpenChoices, describeWhatNewClusterLacks } from "../../unit/queries/public.ts";
-import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import { buildApplierQuestion } from "./applierQuestion.ts";
 import { countDisputes, listReviewRows } from "./reviewRows.ts";
 

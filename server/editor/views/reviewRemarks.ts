@@ -6,10 +6,10 @@ import type { Intent, Reversion } from "../../../shared/intents.ts";
 import { composeShortHeadline, type FindingStatement } from "../../../shared/ownership/model/finding.ts";
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { capitalize, formatCount, formatList } from "../../../shared/util/text.ts";
+import { describeCaveats } from "../../applyUnit/queries/public.ts";
+import type { Resolution, ReviewedDispute, ReviewNotice } from "../../applyUnit/types/public.ts";
 import { droppedEditWords, type RemovalCost } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
-import { describeCaveats } from "../../unit/queries/public.ts";
-import type { Resolution, ReviewedDispute, ReviewNotice } from "../../unit/types/public.ts";
 
 function findChosen({ finding: { dispute } }: ReviewedDispute): Resolution | undefined {
   return dispute.resolutions.find(({ intent }) => intent === dispute.chosen);

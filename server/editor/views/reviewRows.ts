@@ -13,7 +13,7 @@ import type {
   ReviewedDispute,
   ReviewNotice,
   UnownedFieldRemoval,
-} from "../../unit/types/public.ts";
+} from "../../applyUnit/types/public.ts";
 import { describeSettlement, listNoticeRemarks, listRowRemarks, listWarnings } from "./reviewRemarks.ts";
 
 const groupsByCause: Readonly<Partial<Record<LocatedUnownedField["cause"], string>>> = {

@@ -2,8 +2,8 @@
 
 import type { ReviewStep } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { listRemainingSteps, type RemainingStep } from "../../unit/queries/public.ts";
-import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
+import { listRemainingSteps, type RemainingStep } from "../../applyUnit/queries/public.ts";
+import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
 
 interface CommandLines {
   readonly line: string;

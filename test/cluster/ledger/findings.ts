@@ -1,5 +1,6 @@
 /** Plans a `check` in this process, where the object's snapshot can also be judged without the specific rules. */
 
+import { listFindings } from "../../../server/applyUnit/plan/public.ts";
 import { listDraftsOfRules } from "../../../server/checks/rules/check.ts";
 import { checkCommand } from "../../../server/cli/commands/check.ts";
 import type { CheckOptions } from "../../../server/cli/flags/arguments.ts";
@@ -8,7 +9,6 @@ import { planInputs } from "../../../server/cli/inputs/planInputs.ts";
 import type { CliEnvironment } from "../../../server/cli/model.ts";
 import { buildJsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { JsonRow } from "../../../server/cli/reports/jsonRows.ts";
-import { listFindings } from "../../../server/unit/plan/public.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 

@@ -3,14 +3,14 @@
  */
 import { deepStrictEqual, doesNotMatch, match, strictEqual } from "node:assert";
 import { join, relative } from "node:path";
+import { losesData } from "../../../server/applyUnit/plan/dataLoss.ts";
+import { listFindings } from "../../../server/applyUnit/plan/summary.ts";
+import type { PlanFinding } from "../../../server/applyUnit/types/findings.ts";
+import type { Plan } from "../../../server/applyUnit/types/plan.ts";
 import type { Session } from "../../../server/editor/session/model.ts";
 import { openSession } from "../../../server/editor/session/openSession.ts";
 import { createPlanStore } from "../../../server/editor/store/planStore.ts";
 import { manifestExtensions } from "../../../server/io/files/inputNames.ts";
-import { losesData } from "../../../server/unit/plan/dataLoss.ts";
-import { listFindings } from "../../../server/unit/plan/summary.ts";
-import type { PlanFinding } from "../../../server/unit/types/findings.ts";
-import type { Plan } from "../../../server/unit/types/plan.ts";
 import { defaultSettings } from "../../../shared/settings.ts";
 import { buildScenario } from "../generate/scenario.ts";
 import type { Commit, Outcome } from "../model.ts";

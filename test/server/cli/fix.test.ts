@@ -5,9 +5,9 @@ import fs from "node:fs";
 import path from "node:path";
 import { applyPatch } from "diff";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { approveUnrendered, joinChanges } from "../../../server/applyUnit/edits/judge/approve.ts";
+import type { FileEdits } from "../../../server/applyUnit/types/change.ts";
 import { printFileRewrite, writeRewrites } from "../../../server/cli/fix/rewrites.ts";
-import { approveUnrendered, joinChanges } from "../../../server/unit/edits/judge/approve.ts";
-import type { FileEdits } from "../../../server/unit/types/change.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 

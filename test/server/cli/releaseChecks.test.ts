@@ -3,9 +3,9 @@
  * with the real Helm.
  */
 import { expect, test } from "vitest";
+import { readLookup } from "../../../server/applyUnit/liveState/chartLookups.ts";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
-import { readLookup } from "../../../server/unit/liveState/chartLookups.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { cli } from "../../support/cli.ts";

@@ -17,8 +17,8 @@ import {
   losesData,
   prefixUnitName,
   rankByUrgency,
-} from "../../../unit/plan/public.ts";
-import type { LensStep, LocatedLens, Plan, PlanAction, PlannedObject } from "../../../unit/types/public.ts";
+} from "../../../applyUnit/plan/public.ts";
+import type { LensStep, LocatedLens, Plan, PlanAction, PlannedObject } from "../../../applyUnit/types/public.ts";
 import { listGapSteps, markObjectLens, markUnitLens } from "../../queries/lensMarks.ts";
 import type { ShownPlans } from "../../store/model.ts";
 import { isComparedWithBase } from "../unitTree.ts";

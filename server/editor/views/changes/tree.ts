@@ -9,8 +9,6 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import type { ChangesTree, OwnershipTreeNode } from "../../../../shared/protocol/units.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../../shared/util/text.ts";
-import { applyConflict, removesObject } from "../../../checks/rules/public.ts";
-import { getToolProfile } from "../../../desiredState/deployers/public.ts";
 import {
   actionLabels,
   appendVerdict,
@@ -35,8 +33,16 @@ import {
   selectUncountedFiles,
   toFileLocation,
   toUri,
-} from "../../../unit/plan/public.ts";
-import type { ChangedFile, Plan, PlanFinding, PlannedObject, UnappliedChange } from "../../../unit/types/public.ts";
+} from "../../../applyUnit/plan/public.ts";
+import type {
+  ChangedFile,
+  Plan,
+  PlanFinding,
+  PlannedObject,
+  UnappliedChange,
+} from "../../../applyUnit/types/public.ts";
+import { applyConflict, removesObject } from "../../../checks/rules/public.ts";
+import { getToolProfile } from "../../../desiredState/deployers/public.ts";
 import type { Changes } from "../../background/model.ts";
 import { buildNotCheckedNodes, createNote, hasManagers, shortenLabels } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";

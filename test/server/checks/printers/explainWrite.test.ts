@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
+import { parseRequestBody } from "../../../../server/applyUnit/queries/writes.ts";
 import {
   buildWriteDiff,
   describeChangedFields,
   explainWrite,
 } from "../../../../server/checks/printers/explainWrite.ts";
-import { parseRequestBody } from "../../../../server/unit/queries/writes.ts";
 import type { WriteRequest } from "../../../../shared/ownership/consequences/predictWrite.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listUnitsOf } from "../../../support/deployingUnits.ts";

@@ -1,8 +1,8 @@
 /** A hotfix that was kept and applied from one branch, seen from a branch that never had its value. */
 
 import { describe, expect, test } from "vitest";
+import { requestHistory } from "../../../../server/applyUnit/analysis/historyRequests.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
-import { requestHistory } from "../../../../server/unit/analysis/historyRequests.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { historyOf } from "../../../support/commitHistory.ts";
 import { now } from "../../../support/snapshots.ts";

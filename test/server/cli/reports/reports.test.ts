@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
+import { hidePlan } from "../../../../server/applyUnit/hiding/public.ts";
+import { assemblePlan } from "../../../../server/applyUnit/plan/fragment.ts";
+import { estimatedRemovalsNote } from "../../../../server/applyUnit/plan/planFile.ts";
+import type { ObjectFinding, PlanFinding } from "../../../../server/applyUnit/types/findings.ts";
+import type { Plan } from "../../../../server/applyUnit/types/plan.ts";
+import type { PlannedObject } from "../../../../server/applyUnit/types/plannedObject.ts";
 import type { PlanRun } from "../../../../server/cli/model.ts";
 import { buildJsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { listStderrNotes } from "../../../../server/cli/reports/notes.ts";
 import { printTextReport } from "../../../../server/cli/reports/textReport.ts";
 import { createFilesUnit } from "../../../../server/desiredState/deployers/applyUnit.ts";
-import { hidePlan } from "../../../../server/unit/hiding/public.ts";
-import { assemblePlan } from "../../../../server/unit/plan/fragment.ts";
-import { estimatedRemovalsNote } from "../../../../server/unit/plan/planFile.ts";
-import type { ObjectFinding, PlanFinding } from "../../../../server/unit/types/findings.ts";
-import type { Plan } from "../../../../server/unit/types/plan.ts";
-import type { PlannedObject } from "../../../../server/unit/types/plannedObject.ts";
 import type { Applier, LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
 import { declaredStandings, evidencedStandings } from "../../../../shared/ownership/model/standing.ts";
 

@@ -6,11 +6,11 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
+import { maxBatchDocuments } from "../../../../server/applyUnit/openFiles/documentCache.ts";
 import * as checks from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import * as unitTree from "../../../../server/commit/selection/unitTree.ts";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
-import { maxBatchDocuments } from "../../../../server/unit/openFiles/documentCache.ts";
 import * as globs from "../../../../shared/manifest/glob.ts";
 import * as kubectlValues from "../../../../shared/manifest/kubectlValues.ts";
 import * as parsing from "../../../../shared/manifest/parseDocument.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { withDryRunFacts } from "../../../../server/applyUnit/analysis/dryRunFacts.ts";
 import { listProblems } from "../../../../server/checks/rules/check.ts";
-import { withDryRunFacts } from "../../../../server/unit/analysis/dryRunFacts.ts";
 import type { DryRunOutcome } from "../../../../shared/apply/dryRunOutcome.ts";
 import type { ApplyPolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
 import { withReleasedManifest } from "../../../../shared/ownership/model/releaseState.ts";

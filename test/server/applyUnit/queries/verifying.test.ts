@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import type { DryRunReport } from "../../../../server/applyUnit/types/plannedObject.ts";
 import type { Session } from "../../../../server/editor/session/model.ts";
 import type { Cluster, DryRunAnswer, DryRunRequest, ObjectReadResult } from "../../../../server/io/cluster/ports.ts";
-import type { DryRunReport } from "../../../../server/unit/types/plannedObject.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { valueAt } from "../../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";

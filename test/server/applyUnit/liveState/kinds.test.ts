@@ -1,8 +1,8 @@
 import { expect, test, vi } from "vitest";
+import type { CrdLookup } from "../../../../server/applyUnit/liveState/crds.ts";
+import { createKindSchemaResolver } from "../../../../server/applyUnit/liveState/kinds.ts";
 import { createGraph } from "../../../../server/io/caching/graph.ts";
 import type { ClusterKind, ClusterTarget } from "../../../../server/io/cluster/ports.ts";
-import type { CrdLookup } from "../../../../server/unit/liveState/crds.ts";
-import { createKindSchemaResolver } from "../../../../server/unit/liveState/kinds.ts";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { findBundledKind } from "../../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../../shared/schema/deduced.ts";

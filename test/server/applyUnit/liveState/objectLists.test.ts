@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
+import type { SessionEnvironment } from "../../../../server/applyUnit/liveState/environment.ts";
+import { createLiveObjectListCache } from "../../../../server/applyUnit/liveState/objectLists.ts";
 import type { ClusterTarget, ObjectList } from "../../../../server/io/cluster/ports.ts";
-import type { SessionEnvironment } from "../../../../server/unit/liveState/environment.ts";
-import { createLiveObjectListCache } from "../../../../server/unit/liveState/objectLists.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 
 const target: ClusterTarget = { kubeconfig: undefined, context: "test", namespace: undefined };

@@ -4,8 +4,8 @@
  * @module-tag spies
  */
 import { afterEach, expect, test, vi } from "vitest";
+import * as planning from "../../../../server/applyUnit/plan/planBuild.ts";
 import * as layers from "../../../../server/desiredState/render/kustomize/renderer.ts";
-import * as planning from "../../../../server/unit/plan/planBuild.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { overlayFiles } from "../../../support/workspace.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { simulateEditsCached } from "../../../../server/applyUnit/analysis/fileFixes.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
-import { simulateEditsCached } from "../../../../server/unit/analysis/fileFixes.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { applier } from "../../../support/snapshots.ts";

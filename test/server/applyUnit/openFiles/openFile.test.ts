@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { type FileConfig, findDocumentAt, OpenFile } from "../../../../server/applyUnit/openFiles/openFile.ts";
 import { createGraph } from "../../../../server/io/caching/graph.ts";
-import { type FileConfig, findDocumentAt, OpenFile } from "../../../../server/unit/openFiles/openFile.ts";
 
 const surroundings: FileConfig = {
   role: { kind: "manifest" },

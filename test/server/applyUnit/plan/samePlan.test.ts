@@ -2,10 +2,10 @@
 
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { hidePlan } from "../../../../server/applyUnit/hiding/public.ts";
 import { buildJsonReport, type JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { createProgressLine } from "../../../../server/cli/terminal/progress.ts";
 import { openSession } from "../../../../server/editor/session/openSession.ts";
-import { hidePlan } from "../../../../server/unit/hiding/public.ts";
 import { migrateFilesRequest } from "../../../../shared/messages.ts";
 import { type Settings, settings } from "../../../../shared/settings.ts";
 import { cli } from "../../../support/cli.ts";
