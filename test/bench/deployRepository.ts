@@ -4,8 +4,8 @@
  * CRD with the fields that its objects use.
  */
 
+import { openUnitTree } from "../../server/changeSet/selection/openUnitTree.ts";
 import { readInputs } from "../../server/cli/inputs/inputs.ts";
-import { openUnitTree } from "../../server/commit/selection/openUnitTree.ts";
 import { createCatalog } from "../../server/desiredState/catalog/catalog.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";

@@ -1,7 +1,7 @@
 /** `explain`: the editor's Explain Apply Error, for a text on stdin. */
 
 import { fileURLToPath } from "node:url";
-import { createErrorExplainer, noErrorRecognizedMessage } from "../../commit/explain/explainErrors.ts";
+import { createErrorExplainer, noErrorRecognizedMessage } from "../../changeSet/explain/explainErrors.ts";
 import { decodeText } from "../../io/files/public.ts";
 import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";

@@ -12,10 +12,10 @@ import {
   splitPreexisting,
 } from "../../applyUnit/plan/public.ts";
 import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../applyUnit/types/public.ts";
+import { openOwnershipService } from "../../changeSet/planner/public.ts";
+import { isInShard } from "../../changeSet/selection/shards.ts";
+import { createUnknownCluster } from "../../changeSet/simulation/unknownCluster.ts";
 import { buildFails } from "../../checks/rules/public.ts";
-import { openOwnershipService } from "../../commit/planner/public.ts";
-import { isInShard } from "../../commit/selection/shards.ts";
-import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
 import type { RenderCaches } from "../../desiredState/catalog/public.ts";
 import { describeOnlyRelease, getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } from "../../io/files/public.ts";

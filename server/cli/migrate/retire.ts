@@ -4,14 +4,14 @@
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { countActions, listSentObjects } from "../../applyUnit/plan/public.ts";
 import type { Plan } from "../../applyUnit/types/public.ts";
-import { allManagers } from "../../checks/rules/public.ts";
 import {
   formatRetirements,
   planObjectRetirement,
   type RetiredObject,
   type RetirementFiles,
   writeRetirementFiles,
-} from "../../commit/migrate/public.ts";
+} from "../../changeSet/migrate/public.ts";
+import { allManagers } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import type { MigrateOptions, RetireOptions } from "../flags/arguments.ts";

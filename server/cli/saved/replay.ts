@@ -3,8 +3,8 @@
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import { createUnknownCluster } from "../../changeSet/simulation/unknownCluster.ts";
 import { controlledObject } from "../../checks/rules/public.ts";
-import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
 import type { Cluster, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
 import { type SavedCluster, toListId, toRequestId } from "./format.ts";
 

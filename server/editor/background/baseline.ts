@@ -1,6 +1,6 @@
 /** Opens the commit that the user's changes start from, and the workspaces that are kept until that commit changes. */
 import type { ChangeBase } from "../../../shared/changeBase.ts";
-import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/public.ts";
+import { openServiceWorkspaces, type WorkspaceOptions } from "../../changeSet/planner/public.ts";
 import {
   findBaseOfRepository,
   listCommittedFiles,

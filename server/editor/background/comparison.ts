@@ -2,8 +2,12 @@ import type { ChangeBase } from "../../../shared/changeBase.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { selectListedFiles } from "../../applyUnit/plan/public.ts";
 import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../applyUnit/types/public.ts";
-import { createOwnershipService, createPredictionCache, type WorkspaceOptions } from "../../commit/planner/public.ts";
-import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
+import {
+  createOwnershipService,
+  createPredictionCache,
+  type WorkspaceOptions,
+} from "../../changeSet/planner/public.ts";
+import { createUnknownCluster } from "../../changeSet/simulation/unknownCluster.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin, type ResolvedProjectConfig, type Revision, toMountPath } from "../../io/files/public.ts";
 import {

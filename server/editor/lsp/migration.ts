@@ -9,7 +9,6 @@ import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import { listSentObjects } from "../../applyUnit/plan/public.ts";
 import { explainNoLiveObject } from "../../applyUnit/queries/public.ts";
 import type { InputFileText } from "../../applyUnit/types/public.ts";
-import { buildMigrationDiff } from "../../checks/printers/public.ts";
 import {
   describeMigrationVerdict,
   describeUncheckedInputs,
@@ -19,7 +18,8 @@ import {
   mergeMigrationPlans,
   planMigration,
   writeUndoScript,
-} from "../../commit/migrate/public.ts";
+} from "../../changeSet/migrate/public.ts";
+import { buildMigrationDiff } from "../../checks/printers/public.ts";
 import type { Log } from "../../io/cluster/ports.ts";
 import { getErrorCode, isMissingPathError, readTextFile } from "../../io/files/public.ts";
 import type { Session } from "../session/model.ts";

@@ -18,7 +18,7 @@ import {
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { takeFingerprint } from "../../applyUnit/queries/public.ts";
 import type { Resolution, UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
-import { writeCommandFiles } from "../../commit/migrate/public.ts";
+import { writeCommandFiles } from "../../changeSet/migrate/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
 import type { Session } from "../session/model.ts";
 import { followAcceptedReview } from "../store/acceptedReview.ts";

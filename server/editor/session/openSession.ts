@@ -3,7 +3,7 @@
 import type { QueryContext } from "../../applyUnit/queries/public.ts";
 import { createUnitSession } from "../../applyUnit/session/session.ts";
 import type { SessionOptions } from "../../applyUnit/types/public.ts";
-import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../commit/planner/public.ts";
+import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../changeSet/planner/public.ts";
 import { createSharedKustomizeOutputs } from "../../desiredState/render/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { createKubercReader } from "../../io/cluster/config/kubercSupport.ts";

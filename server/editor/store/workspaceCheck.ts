@@ -8,7 +8,7 @@ import type {
   PlanOptions,
   PredictionCache,
 } from "../../applyUnit/types/public.ts";
-import { createPredictionCache } from "../../commit/planner/public.ts";
+import { createPredictionCache } from "../../changeSet/planner/public.ts";
 import { createFilesUnit } from "../../desiredState/deployers/public.ts";
 import { getErrorCode, isMissingPathError } from "../../io/files/public.ts";
 import { analyzeInSlices } from "../background/yielding.ts";

@@ -2,8 +2,8 @@
 import { expect, test, vi } from "vitest";
 import type { Connection } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import type { Planner } from "../../../../server/commit/planner/planSelection.ts";
-import { confirmInnerOverlays } from "../../../../server/commit/selection/confirmInnerOverlays.ts";
+import type { Planner } from "../../../../server/changeSet/planner/planSelection.ts";
+import { confirmInnerOverlays } from "../../../../server/changeSet/selection/confirmInnerOverlays.ts";
 import { createKustomizationUnit } from "../../../../server/desiredState/catalog/units.ts";
 import type { ClientAbilities } from "../../../../server/editor/lsp/abilities.ts";
 import { createContestedFields } from "../../../../server/editor/lsp/contestedFields.ts";

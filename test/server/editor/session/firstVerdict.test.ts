@@ -1,7 +1,7 @@
 /** What the editor says of a file between opening it and its first edit. */
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openWorkspace } from "../../../../server/commit/planner/workspaces.ts";
+import { openWorkspace } from "../../../../server/changeSet/planner/workspaces.ts";
 import { withChanges } from "../../../../server/editor/background/changeSession.ts";
 import { createComparisonPlanner } from "../../../../server/editor/background/comparison.ts";
 import { createLiveReads } from "../../../../server/editor/background/liveReads.ts";

@@ -6,7 +6,7 @@
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import * as affectedUnits from "../../../../server/commit/changes/affectedUnits.ts";
+import * as affectedUnits from "../../../../server/changeSet/changes/affectedUnits.ts";
 import * as regularFile from "../../../../server/io/files/regularFile.ts";
 import { configMap, deployerObject } from "../../../support/catalog.ts";
 import { cli } from "../../../support/cli.ts";
