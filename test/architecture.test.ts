@@ -201,10 +201,10 @@ test("only the table of managers tests how a manager's name is spelled", () => {
   );
 });
 
-test("the ledger knows no manager's name or role", () => {
-  const files = sources.filter((file) => file.startsWith("shared/ownership/prediction/ledger/"));
+test("the three-way diff knows no manager's name or role", () => {
+  const files = sources.filter((file) => file.startsWith("shared/ownership/prediction/threeWayDiff/"));
   expect(files).not.toEqual([]);
-  // owners.ts only reads field sets and schemas for the ledger.
+  // owners.ts only reads field sets and schemas for the three-way diff.
   const isAboutManagers = (file: string): boolean => /ownership\/(?:wording\/|owners\/(?!owners\.ts))/.test(file);
   expect(files.flatMap(importsOf).filter(isAboutManagers)).toEqual([]);
   for (const file of files) {

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { identifyChange } from "../../../shared/ownership/prediction/admission/signs.ts";
-import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { listDiffRows } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
@@ -47,7 +47,7 @@ export function createCommonChangeStore(graph: IncrementalGraph): CommonChangeSt
 
 /** The ids of an object's changes. Those of edited fields are left out, since the counts decide which was sent. */
 export function listChangeIds(snapshot: Snapshot): readonly string[] {
-  const ids = listLedgerRows(snapshot).flatMap(({ admission }) =>
+  const ids = listDiffRows(snapshot).flatMap(({ admission }) =>
     admission === undefined || admission.isEdited ? [] : (identifyChange(admission) ?? []),
   );
   return [...new Set(ids)];

@@ -17,10 +17,10 @@ import {
   wasInFiles,
 } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { hasLookedUpPart } from "../../../shared/ownership/prediction/history/ignoredEdits.ts";
-import { isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
-import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
-import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf, getWrittenObject, listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { isRowInDoubt } from "../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import type { DiffRow } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { findRowsOf, getWrittenObject, listDiffRows } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { isLeftToItsWriter, mayHaveOnlyCopied } from "../../checks/rules/public.ts";
 
@@ -43,7 +43,7 @@ export function requestNeededHistory(snapshot: Snapshot, findings: readonly Find
 }
 
 /** The live fields that a finding calls somebody's addition, because no version at hand has them. */
-function listReportedAdditions(snapshot: Snapshot, findings: readonly Finding[]): readonly LedgerRow[] {
+function listReportedAdditions(snapshot: Snapshot, findings: readonly Finding[]): readonly DiffRow[] {
   const reported = findings.filter(({ isAboutRows, severity }) => isAboutRows && severity === "information");
   return findRowsOf(
     snapshot,
@@ -58,9 +58,9 @@ function needsBase(snapshot: Snapshot, finding: Finding): boolean {
 }
 
 /** The rows whose outcome depends on the file's earlier versions. */
-function listRowsNeedingHistory(snapshot: Snapshot): readonly LedgerRow[] {
+function listRowsNeedingHistory(snapshot: Snapshot): readonly DiffRow[] {
   if (isSimulated(snapshot.live)) return [];
-  return listLedgerRows(snapshot).filter(
+  return listDiffRows(snapshot).filter(
     (row) =>
       (row.isChanged ? !isPlainEdit(snapshot, row) : mayBeLostEdit(snapshot, row)) && !isRowInDoubt(snapshot, row),
   );
@@ -70,7 +70,7 @@ function listRowsNeedingHistory(snapshot: Snapshot): readonly LedgerRow[] {
  * A word that any text with the row's field contains. It is taken from the first key that the file lacks, since the
  * server may have filled in those below it. Empty if there is none, as for a list item, whose keys may be defaults.
  */
-function findLongestMissingWord({ object, kind }: Snapshot, { path }: LedgerRow): string {
+function findLongestMissingWord({ object, kind }: Snapshot, { path }: DiffRow): string {
   const element = path[findExistingPathPrefix(getWrittenObject(object), path, kind.type).length];
   // A Secret's `data` may have been spelled `stringData`.
   if (element?.kind !== "field" || object.kind === "Secret") return "";
@@ -79,7 +79,7 @@ function findLongestMissingWord({ object, kind }: Snapshot, { path }: LedgerRow)
 }
 
 /** Whether the versions at hand show that the user only replaces their own value, or adds a field, and that it arrives. */
-function isPlainEdit(snapshot: Snapshot, { path, theirs, holders, isUnmet }: LedgerRow): boolean {
+function isPlainEdit(snapshot: Snapshot, { path, theirs, holders, isUnmet }: DiffRow): boolean {
   if (isUnmet) return false;
   if (theirs !== undefined)
     return (
@@ -96,7 +96,7 @@ function isPlainEdit(snapshot: Snapshot, { path, theirs, holders, isUnmet }: Led
  * Most objects have fields that the file lacks, and a repository that nobody has touched should not wait for Git. So it
  * is not asked about a field that would get at most a hint, or whose removal managedFields would show.
  */
-function mayBeLostEdit(snapshot: Snapshot, row: LedgerRow): boolean {
+function mayBeLostEdit(snapshot: Snapshot, row: DiffRow): boolean {
   const { live } = snapshot;
   const { path, written, holders } = row;
   const hasRecord = findBase(snapshot).record !== undefined;
@@ -134,7 +134,7 @@ function requestObjectHistory(snapshot: Snapshot): HistoryRequest {
   const request = hasWholeRecord ? { versions: [], origins: [] } : files.request;
   // The recent commits are read after the search for the base. They show what was removed before the last apply.
   if (request.versions.length > 0) return request;
-  const rows = listLedgerRows(snapshot).filter((row) => !isRowInDoubt(snapshot, row));
+  const rows = listDiffRows(snapshot).filter((row) => !isRowInDoubt(snapshot, row));
   if (rows.some((row) => needsRecentCommits(snapshot, row)) && files.unreadRecent.length > 0)
     return { ...request, versions: files.unreadRecent };
   // Each commit of a chart costs a rendering, so they are read one by one, until one explains the recorded values.
@@ -146,7 +146,7 @@ function requestObjectHistory(snapshot: Snapshot): HistoryRequest {
   return { ...request, versions: hasUnexplainedRecord ? files.unreadSinceLastWrite.slice(-1) : [] };
 }
 
-function needsRecentCommits(snapshot: Snapshot, row: LedgerRow): boolean {
+function needsRecentCommits(snapshot: Snapshot, row: DiffRow): boolean {
   if (row.written !== undefined || judgeRow(snapshot, row) !== "differs") return false;
   return row.holders.some(
     (holder) => mayHaveOnlyCopied(snapshot, holder, row) || hasDeployedManifest(snapshot, holder),

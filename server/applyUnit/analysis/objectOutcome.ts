@@ -25,8 +25,8 @@ import {
   describeRemovals,
   findPossibleHelm3ReplicaResets,
 } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
+import { listDiffRows } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import {
   findUnservedVersionOfRelease,
   listFieldsHelm3MayRemove,
@@ -83,7 +83,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   const release = findHelm3ReleaseOfObject(snapshot);
   const readableRelease = findHelmReleaseOfObject(snapshot);
   const adopter = findReleaseAdopter(snapshot);
-  const admittedPaths = listLedgerRows(snapshot).flatMap(({ path, admission }) => (admission?.recurs ? [path] : []));
+  const admittedPaths = listDiffRows(snapshot).flatMap(({ path, admission }) => (admission?.recurs ? [path] : []));
   const rows = listPlanRows(snapshot);
   const possibleReset =
     release === undefined ? undefined : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot))[0];

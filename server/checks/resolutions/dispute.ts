@@ -27,9 +27,9 @@ import { listFieldHunks } from "../../../shared/ownership/prediction/history/fie
 import { hasOwnChange, isEditedByUser } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { listRespellings, withLiveNotation } from "../../../shared/ownership/prediction/history/normalization.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
-import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
-import { findRowsOf } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { findRowsOf } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { getOrCompute, memoize, withOwnMemoizedResults } from "../../../shared/util/collections.ts";
 import { willBeFilled } from "../rules/advice/filledFields.ts";

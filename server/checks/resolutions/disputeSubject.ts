@@ -1,5 +1,5 @@
 /**
- * Tells from the ledger's rows what the dispute over a field is about. It does not know which rule has worded them, so
+ * Tells from the three-way diff's rows what the dispute over a field is about. It does not know which rule has worded them, so
  * a row that no rule foresees gets the same choices.
  */
 
@@ -10,16 +10,16 @@ import { findContestedField } from "../../../shared/ownership/prediction/contest
 import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findLeftovers } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { toRowField } from "../../../shared/ownership/prediction/fields/rowFields.ts";
-import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
-import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import type { DiffRow } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { findRowsOf } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findExclusiveFieldPair } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { findFlippingField } from "../rules/advice/flippingField.ts";
-import { rateRow } from "../rules/ledger/severity.ts";
 import { isItemLostByPatch } from "../rules/lists/lostItem.ts";
 import { groupAddedFields } from "../rules/ownership/editedByHand.ts";
 import { groupLeftBehindFields } from "../rules/removals/leftBehind.ts";
 import { findHalfRemovedItem } from "../rules/retirement/conflictAdvice.ts";
+import { rateRow } from "../rules/threeWayDiff/severity.ts";
 import { findDisputedKey } from "../rules/validity/changedKeys.ts";
 import { findFieldDeletedByNull } from "../rules/validity/nullValue.ts";
 import { listAnonymouslyHeldFields, listContestedRemovals } from "./heldFields.ts";
@@ -80,17 +80,13 @@ function listFellowLeftovers(snapshot: Snapshot, path: FieldPath): readonly Left
 }
 
 /** A field whose live value the apply replaces with the file's, or has had to replace again and again. */
-function findUndoneField(
-  snapshot: Snapshot,
-  path: FieldPath,
-  rows: readonly LedgerRow[],
-): Dispute["field"] | undefined {
+function findUndoneField(snapshot: Snapshot, path: FieldPath, rows: readonly DiffRow[]): Dispute["field"] | undefined {
   // The file's value is no choice while the apply does not deliver it.
   if (rows.length > 0 && rows.every(({ isUnmet }) => isUnmet)) return undefined;
   const field = findFlippingField(snapshot, path) ?? toRowField(snapshot, path, rows);
   if (field.sent === undefined) return undefined;
   // Without another manager, only the base shows that there are two sides.
-  const isUndone = (row: LedgerRow): boolean =>
+  const isUndone = (row: DiffRow): boolean =>
     judgeRow(snapshot, row) === "undone" || rateRow(snapshot, row) === "warning";
   return field.managers.length > 0 || rows.some(isUndone) ? field : undefined;
 }

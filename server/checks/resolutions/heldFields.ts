@@ -5,9 +5,9 @@ import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findDroppedExceptRekeyed } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { getEntryFate, type Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
-import { groupSideEffectRemovals, toRemovedField } from "../rules/ledger/uncoveredRows.ts";
 import { listLosers, listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
+import { groupSideEffectRemovals, toRemovedField } from "../rules/threeWayDiff/uncoveredRows.ts";
 
 /**
  * The fields of the `keeps-field` finding at `path` that only anonymous entries keep, such as that of a restore. A field

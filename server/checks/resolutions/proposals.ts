@@ -24,11 +24,11 @@ import { getValueToKeep } from "../../../shared/ownership/prediction/fields/left
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
-import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
-import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { hasUnpassedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { listDiffRows } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import {
   findExclusiveFieldPair,
   findExclusiveFieldPairs,
@@ -43,7 +43,6 @@ import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { canForgetField } from "../rules/advice/lastApplied.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
-import { groupSideEffectRemovals } from "../rules/ledger/uncoveredRows.ts";
 import { listLostFields } from "../rules/lists/rekeyedFields.ts";
 import { isWithheld, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
@@ -53,6 +52,7 @@ import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { planMapReplacement } from "../rules/retirement/mapReplacement.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
+import { groupSideEffectRemovals } from "../rules/threeWayDiff/uncoveredRows.ts";
 import { findDisputedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
 import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
@@ -336,7 +336,7 @@ function addCreatingOnly(dispute: Dispute, others: readonly Steps[]): readonly S
   const isNeeded = others.length === 0 || (others[0]?.leaving === "removal" && needsSecretKeyInFile(dispute));
   if (!isNeeded) return others;
   // The annotation would stop the user's pending edits of other fields too.
-  if (listLedgerRows(snapshot).some((row) => judgeRow(snapshot, row) === "arrives")) return others;
+  if (listDiffRows(snapshot).some((row) => judgeRow(snapshot, row) === "arrives")) return others;
   const write = { path: fieldPath("metadata", "annotations", annotation.key), value: annotation.value };
   return [{ leaving: "create-only", writes: [write] }, ...others];
 }

@@ -10,7 +10,7 @@ import { areControllers } from "../../../shared/ownership/consequences/controlle
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { areAllAutomaticWriters } from "../../../shared/ownership/owners/roles.ts";
 import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
-import { movesOnlyAddedItem } from "../../../shared/ownership/prediction/ledger/outcome.ts";
+import { movesOnlyAddedItem } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import { dropsOwnEdit } from "./dispute.ts";
 import { type FieldToLeave, isControllersField } from "./leaveField.ts";
 import type { Dispute } from "./model.ts";

@@ -35,8 +35,8 @@ import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import { findAdoption } from "./adoption.ts";
 import { excludesOwnEdit } from "./coupledFields.ts";
+import { failsDiffCheckUntried } from "./diffCheck.ts";
 import { dropsOwnEdit, mergesOnlyNotation, onlyAddsTo } from "./dispute.ts";
-import { failsLedgerUntried } from "./ledgerGate.ts";
 import type { Dispute, HarmlessForce } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { needsSecretKeyInFile } from "./secretPlaceholders.ts";
@@ -51,7 +51,7 @@ const vetoes: readonly ((dispute: Dispute, intent: Intent) => boolean)[] = [
   changesArrangement,
   isLastResort,
   mayWidenAccess,
-  failsLedgerUntried,
+  failsDiffCheckUntried,
 ];
 
 /**

@@ -8,7 +8,7 @@ import { findDefaultOfLiveField } from "../../../shared/ownership/model/defaults
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
-import { toStoredManifest } from "../../../shared/ownership/prediction/ledger/storedForm.ts";
+import { toStoredManifest } from "../../../shared/ownership/prediction/threeWayDiff/storedForm.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatCount } from "../../../shared/util/text.ts";

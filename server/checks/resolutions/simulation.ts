@@ -45,10 +45,10 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { willBeWrittenBack } from "../rules/advice/filledFields.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
-import { isSecondDeployer } from "../rules/ledger/rowRemarks.ts";
+import { isSecondDeployer } from "../rules/threeWayDiff/rowRemarks.ts";
 import { findDisputedKey } from "../rules/validity/changedKeys.ts";
+import { passesDiffCheck } from "./diffCheck.ts";
 import { onlyAddsTo, replacesOwnValueByLookup } from "./dispute.ts";
-import { passesLedger } from "./ledgerGate.ts";
 import type { Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 import { isImageSetAtRelease } from "./releasedImages.ts";
 import { breaksObjectCreation, causesNewFailure } from "./simulateEdits.ts";
@@ -58,8 +58,8 @@ import { toWrittenPath, withLiveValue } from "./writeLiveValue.ts";
 export interface Outcome {
   readonly nextApply: NextApply;
   readonly laterEdit: LaterEdit;
-  /** Set if the ledger rules out a recommendation. */
-  readonly failsLedger?: boolean | undefined;
+  /** Set if the three-way diff rules out a recommendation. */
+  readonly failsDiffCheck?: boolean | undefined;
 }
 
 /** Why a proposal failed the simulation, phrased to end a sentence. */
@@ -91,8 +91,8 @@ export function simulateResolution(
     return { failure: "the apply would not end with that value" };
   const sequel = getOrCompute(getSequels(jointDisputes), applied, () => createSequel(jointDisputes, applied, state));
   return {
-    get failsLedger() {
-      return !passesLedger(dispute, proposal, prepared);
+    get failsDiffCheck() {
+      return !passesDiffCheck(dispute, proposal, prepared);
     },
     get nextApply() {
       return proposal.leaving === "lookup" || proposal.leaving === "create-only"

@@ -3,7 +3,7 @@
  * `checks/resolutions/checkSnapshot.ts` adds the advice.
  *
  * Invariants: only documents that parse have findings, and findings are in text order. `selectReports.ts` leaves a field
- * at most one finding. Each row of the ledger that matters has one, unless the user has silenced it.
+ * at most one finding. Each row of the three-way diff that matters has one, unless the user has silenced it.
  */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -34,16 +34,16 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
-import { foldConditionalReports } from "./ledger/conditionalReport.ts";
-import { addRowRemarks } from "./ledger/rowRemarks.ts";
-import { raiseToRows } from "./ledger/severity.ts";
-import { describeUncoveredRows, listUncoveredRows } from "./ledger/uncoveredRows.ts";
 import { findDiagnosticRange, isIgnoredAtItem } from "./locateFinding.ts";
 import { belongsToLaterCopy, isOverruledByServer } from "./overruled.ts";
 import type { PlainFinding, RowFinding, Rule, RuleFinding, RuleReport, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 import { selectReports, withoutSilencedRows } from "./selectReports.ts";
 import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
+import { foldConditionalReports } from "./threeWayDiff/conditionalReport.ts";
+import { addRowRemarks } from "./threeWayDiff/rowRemarks.ts";
+import { raiseToRows } from "./threeWayDiff/severity.ts";
+import { describeUncoveredRows, listUncoveredRows } from "./threeWayDiff/uncoveredRows.ts";
 
 /** A finding whose message is not composed yet. */
 type Draft = Omit<Finding, "message" | "object">;

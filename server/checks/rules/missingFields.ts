@@ -4,7 +4,7 @@ import { equalPaths, type FieldPath, fieldPath, pathsOverlap } from "../../../sh
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { restartAnnotationPath } from "../../../shared/ownership/owners/deployers.ts";
-import { findRowsOf } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { listFieldsHelm3MayRemove } from "../../../shared/ownership/prediction/unreadRelease.ts";
 import {
   formatFieldPaths,

@@ -4,7 +4,7 @@ import { findMetadataTypeError } from "../../../shared/manifest/kubectlValues.ts
 import { verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { isAcceptedByServer } from "../../../shared/ownership/model/serverAnswer.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { isLeftToLaterCopy } from "../../../shared/ownership/prediction/ledger/doubt.ts";
+import { isLeftToLaterCopy } from "../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
 import { excludedField } from "./deployment/excludedField.ts";
 import { annotationTooLarge } from "./ownership/lastAppliedAnnotation.ts";
 import { unreadableOwners } from "./ownership/unreadableOwners.ts";

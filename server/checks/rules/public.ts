@@ -55,8 +55,6 @@ export { findUndeployedReason, undeployedFile } from "./deployment/undeployedFil
 export { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
 export { unusedFile } from "./deployment/unusedFile.ts";
 export { unusedValue } from "./deployment/unusedValue.ts";
-export { listPlanRows, listRowsBetween, type PlanRow, type RowEffect, staysAsLive } from "./ledger/planRows.ts";
-export { isLeftToItsWriter } from "./ledger/severity.ts";
 export { duplicateItem } from "./lists/duplicateItem.ts";
 export { missingMergeKey } from "./lists/missingMergeKey.ts";
 export { findItemKeyPath } from "./locateFinding.ts";
@@ -91,6 +89,8 @@ export {
 } from "./retirement/retirementText.ts";
 export type { UnitRule } from "./rule.ts";
 export { hasIgnoreComment } from "./suppression.ts";
+export { listPlanRows, listRowsBetween, type PlanRow, type RowEffect, staysAsLive } from "./threeWayDiff/planRows.ts";
+export { isLeftToItsWriter } from "./threeWayDiff/severity.ts";
 export { generateName } from "./validity/generateName.ts";
 export { immutableField } from "./validity/immutableField.ts";
 export { invalidField } from "./validity/invalidField.ts";

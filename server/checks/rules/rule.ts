@@ -8,9 +8,9 @@ import type {
   Severity,
 } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import type { Prediction } from "../../../shared/ownership/prediction/predict.ts";
-import type { SimulatedAdvice } from "./ledger/simulatedAdvice.ts";
+import type { DiffRow } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import type { SimulatedAdvice } from "./threeWayDiff/simulatedAdvice.ts";
 
 /**
  * A check that reports findings under one diagnostic code. Each rule's page in docs/rules is generated from its doc
@@ -54,11 +54,11 @@ export interface PlainFinding extends FindingBase {
 }
 
 /**
- * A finding about rows of the ledger, which count as reported only through one. It cannot have free advice: that is
+ * A finding about rows of the three-way diff, which count as reported only through one. It cannot have free advice: that is
  * printed from its simulated resolutions or its `simulateAdvice`, or else points to the rule's page.
  */
 export interface RowFinding extends Omit<FindingBase, FreeAdviceKey>, Readonly<Partial<Record<FreeAdviceKey, never>>> {
-  readonly rows: readonly LedgerRow[];
+  readonly rows: readonly DiffRow[];
   /** Lazy, like `advise`. */
   readonly simulateAdvice?: (() => SimulatedAdvice | undefined) | undefined;
   /** What the user can tell us to make the finding certain. */

@@ -1,5 +1,5 @@
 /**
- * Chooses among the reports of all rules, so that each field and each row of the ledger has at most one finding. The
+ * Chooses among the reports of all rules, so that each field and each row of the three-way diff has at most one finding. The
  * gravest report wins, and then that of the rule which is listed first.
  */
 
@@ -7,11 +7,11 @@ import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../sha
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { compareSeverities, type Severity, selectGraver } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { findRowsOf, type LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
-import { raiseToRows } from "./ledger/severity.ts";
+import { type DiffRow, findRowsOf } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
 import type { RuleFinding, RuleReport } from "./rule.ts";
 import { advisoryRules } from "./rules.ts";
+import { raiseToRows } from "./threeWayDiff/severity.ts";
 
 /** Returns the chosen reports, keyed by their field. */
 export function selectReports(snapshot: Snapshot, reports: readonly RuleReport[]): ReadonlyMap<string, RuleReport> {
@@ -19,7 +19,7 @@ export function selectReports(snapshot: Snapshot, reports: readonly RuleReport[]
     .map((report) => ({ report, severity: rankReport(snapshot, report), yields: Number(isSecondary(report)) }))
     .sort((a, b) => compareSeverities(a.severity, b.severity) || a.yields - b.yields);
   const reportsByField = new Map<string, RuleReport>();
-  const takenRows = new Set<LedgerRow>();
+  const takenRows = new Set<DiffRow>();
   for (const { report: whole } of ranked) {
     // Each refusal must be cured, also if two of them involve the same live field.
     const report = getRuleSeverity(whole) === "error" ? whole : withoutRows(snapshot, whole, takenRows);
@@ -79,15 +79,15 @@ function identifyField(snapshot: Snapshot, { rule, finding }: RuleReport): strin
 }
 
 /** A finding about one field inside an atomic value leaves that value's other fields to other findings. */
-function listWholeRows({ path, rows = [] }: RuleFinding): readonly LedgerRow[] {
+function listWholeRows({ path, rows = [] }: RuleFinding): readonly DiffRow[] {
   return rows.filter((row) => path.length <= row.path.length || !isAtOrBelow(path, row.path));
 }
 
 /** Narrows a report to its fields that have none of these rows. Undefined if there is no such field. */
-function withoutRows(snapshot: Snapshot, report: RuleReport, taken: ReadonlySet<LedgerRow>): RuleReport | undefined {
+function withoutRows(snapshot: Snapshot, report: RuleReport, taken: ReadonlySet<DiffRow>): RuleReport | undefined {
   const { rule, finding } = report;
   if (finding.rows === undefined || !listWholeRows(finding).some((row) => taken.has(row))) return report;
-  const listRows = (path: FieldPath): readonly LedgerRow[] => findRowsOf(snapshot, [{ path }]);
+  const listRows = (path: FieldPath): readonly DiffRow[] => findRowsOf(snapshot, [{ path }]);
   const fields = finding.fields?.filter((path) => !listRows(path).some((row) => taken.has(row))) ?? [];
   const [path] = fields;
   return path && { rule, finding: { ...finding, path, fields, rows: fields.flatMap(listRows) } };

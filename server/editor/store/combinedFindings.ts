@@ -101,7 +101,7 @@ export function reviseFindings(
   return { text, added, overruled };
 }
 
-/** Identifies the fields of a finding about rows of the ledger. Empty for any other finding. */
+/** Identifies the fields of a finding about rows of the three-way diff. Empty for any other finding. */
 function listRowFieldIds({ isAboutRows, object, path, fields = [path] }: Finding): readonly string[] {
   return isAboutRows && object ? fields.map((field) => `${getObjectId(object)} ${printPath(field)}`) : [];
 }

@@ -11,10 +11,10 @@ import { differsOnlyInNotation, findNotationDifferences } from "../model/compare
 import type { Snapshot } from "../model/snapshot.ts";
 import { overwritesOnlyEmptyTemplates } from "./generatorTemplates.ts";
 import { findBase } from "./history/base.ts";
-import { listLedgerRows } from "./ledger/rows.ts";
 import { listOtherHolders } from "./otherHolders.ts";
 import { maySendLiveValue } from "./placeholderValues.ts";
 import { type FieldConflict, predict } from "./predict.ts";
+import { listDiffRows } from "./threeWayDiff/rows.ts";
 
 /**
  * The fields that an apply silently takes from other managers. A forced apply takes those that would otherwise
@@ -30,7 +30,7 @@ function findOverwrittenFields(snapshot: Snapshot): readonly FieldConflict[] {
   if (!applier.decided || predict(snapshot).verdict === "refused") return [];
   if (applier.with !== "server-side") return findOverwrittenByPatch(snapshot);
   if (applier.force !== true) return [];
-  return listLedgerRows(snapshot).flatMap(({ conflict }) =>
+  return listDiffRows(snapshot).flatMap(({ conflict }) =>
     conflict !== undefined && listOtherHolders(snapshot, { holders: conflict.managers }).length > 0 ? conflict : [],
   );
 }
@@ -47,7 +47,7 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
   const { result } = predict(snapshot);
   if (live.state !== "live" || result === undefined) return [];
   const overwrittenByPath = new Map<string, FieldConflict>();
-  for (const row of listLedgerRows(snapshot).filter(({ isChanged }) => isChanged)) {
+  for (const row of listDiffRows(snapshot).filter(({ isChanged }) => isChanged)) {
     const managers = listOtherHolders(snapshot, row);
     const path = managers.length === 0 ? undefined : findOverwritingPath(snapshot, row.path);
     if (path === undefined) continue;

@@ -14,10 +14,10 @@ import { isMetadataAddedByManager, restartAnnotationPath } from "../owners/deplo
 import { getManagerTool, isHelmManager } from "../owners/managers.ts";
 import { getManagerRole } from "../owners/roles.ts";
 import { isOmittedFromManifest } from "./completeness.ts";
-import type { LedgerRow } from "./ledger/rows.ts";
-import { listLedgerRows, listOmittedRows } from "./ledger/rows.ts";
 import { predict, widenMergeKeyToListItem } from "./predict.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
+import type { DiffRow } from "./threeWayDiff/rows.ts";
+import { listDiffRows, listOmittedRows } from "./threeWayDiff/rows.ts";
 
 function isInUnreadRelease(snapshot: Snapshot): boolean {
   const { applier, live, policy } = snapshot;
@@ -105,7 +105,7 @@ export const unknownLastReleaseCaveat =
  * Whether the row still differs from the file because Helm 3 patches a custom resource only with the difference between
  * two releases.
  */
-export function isLeftUnpatched(snapshot: Snapshot, { path, written, result, isUnmet }: LedgerRow): boolean {
+export function isLeftUnpatched(snapshot: Snapshot, { path, written, result, isUnmet }: DiffRow): boolean {
   const { applier, object, kind, policy } = snapshot;
   if (!applier.decided || applier.with !== "helm3" || policy?.correctsDrift || isBuiltInKind(object)) return false;
   if (!isUnmet || written === undefined || isSatisfiedByLive(written, result) || predict(snapshot).result === undefined)
@@ -119,7 +119,7 @@ export function isLeftUnpatched(snapshot: Snapshot, { path, written, result, isU
  * Helm 3's patch sends them all. Undefined if that makes no difference.
  */
 export function assumeChartValuesAreNew(snapshot: Snapshot): Snapshot | undefined {
-  if (!isPatchedFromUnreadRelease(snapshot) || !listLedgerRows(snapshot).some((row) => isLeftUnpatched(snapshot, row)))
+  if (!isPatchedFromUnreadRelease(snapshot) || !listDiffRows(snapshot).some((row) => isLeftUnpatched(snapshot, row)))
     return undefined;
   const identity = new Map(
     ["apiVersion", "kind", "metadata"].map((key) => [key, valueAt(snapshot.object.value, key) ?? null]),

@@ -164,7 +164,8 @@ function withUndoneChanges(choice: TriedChoice, results: readonly ObjectTrial[])
   const removesVitalField = consequences.some(
     ({ category, change }) => change?.after === undefined && ["data", "permissions", "traffic"].includes(category),
   );
-  if (!choice.failsLedger && !removesVitalField && !results.some((result) => result.destroysOthersData)) return choice;
+  if (!choice.failsDiffCheck && !removesVitalField && !results.some((result) => result.destroysOthersData))
+    return choice;
   return { ...choice, effects: [...choice.effects, { hazard: "undoesChange", text: "the apply would lose a change" }] };
 }
 

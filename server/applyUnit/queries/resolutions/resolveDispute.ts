@@ -176,7 +176,7 @@ function judgeUnwrittenIntents(
       continue;
     const outcome = simulateOnObject(dispute, proposal);
     if ("failure" in outcome) failures.set(intent, outcome.failure);
-    else if (outcome.failsLedger) risky.push(intent);
+    else if (outcome.failsDiffCheck) risky.push(intent);
   }
   return { failures, risky };
 }

@@ -2,8 +2,8 @@
 
 import { type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { verdictsOfChanges, verdictsOfFailures } from "../../../../shared/ownership/model/finding.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { describeReversion } from "../../../../shared/ownership/wording/reversion.ts";
 import { getSnapshot, type UnitObject } from "../../edits/unitObjects.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";

@@ -31,8 +31,8 @@ import {
   splitDifference,
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
-import { listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { isSameStoredValue } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
+import { listDiffRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { isSameStoredValue } from "../../../../shared/ownership/prediction/threeWayDiff/storedForm.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { findWriteRefusal } from "../../resolutions/editGate.ts";
@@ -175,10 +175,10 @@ function describeOtherOrigin(
     : undefined;
 }
 
-/** The ledger's values that an edit by hand holds and that belong in a file: the changed ones, then the added ones. */
+/** The three-way diff's values that an edit by hand holds and that belong in a file: the changed ones, then the added ones. */
 export function listValuesSetByHand(snapshot: Snapshot): readonly DifferingField[] {
   const { object, kind } = snapshot;
-  const changedRows = listLedgerRows(snapshot).filter(({ path, written, mine, theirs, holders }) => {
+  const changedRows = listDiffRows(snapshot).filter(({ path, written, mine, theirs, holders }) => {
     if (written === undefined || theirs === undefined || isSameStoredValue(snapshot, path, mine, theirs)) return false;
     if (isDeployerMetadata(path) || isBookkeepingField(path) || findIgnoredField(snapshot, path)?.isApplied === false)
       return false;

@@ -18,7 +18,7 @@ import { renameStringDataToData } from "../../../../shared/ownership/model/strin
 import { isAtomicCollection } from "../../../../shared/ownership/owners/owners.ts";
 import { hasCreatedObject } from "../../../../shared/ownership/owners/roleEvidence.ts";
 import { findServerSetFields } from "../../../../shared/ownership/prediction/fields/exportLeftovers.ts";
-import { isSameStoredValue } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
+import { isSameStoredValue } from "../../../../shared/ownership/prediction/threeWayDiff/storedForm.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { toWrittenPath } from "../../resolutions/writeLiveValue.ts";

@@ -2,12 +2,12 @@ import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
 import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import type { ObjectName } from "../../../../shared/ownership/model/finding.ts";
 import type { Consequence } from "../../rules/consequences/consequences.ts";
-import { createSummaryRow } from "../../rules/ledger/planRows.ts";
+import { createSummaryRow } from "../../rules/threeWayDiff/planRows.ts";
 import { type ChangedObject, type RankedRow, ranks } from "./rowEntries.ts";
 
 /**
  * Turns what the chosen resolutions do to an object into the rows of a plan. Their commands change the live object
- * before the apply, so no single ledger has these rows.
+ * before the apply, so no single three-way diff has these rows.
  */
 export function toChangedObject(
   { kind, namespace, name }: ObjectName,

@@ -7,7 +7,7 @@
 import type { NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import type { PlanRow } from "../../rules/ledger/planRows.ts";
+import type { PlanRow } from "../../rules/threeWayDiff/planRows.ts";
 import { countUnnamedObjects, maxListedObjects, nameObjects } from "./objectNames.ts";
 import {
   type ChangedObject,

@@ -5,7 +5,7 @@ import { printContent } from "../../../../shared/hunks/pairItems.ts";
 import { findContainerIndex, nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatItemName } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import type { PlanRow } from "../../rules/ledger/planRows.ts";
+import type { PlanRow } from "../../rules/threeWayDiff/planRows.ts";
 import type { NamedObject } from "./objectNames.ts";
 import { changesWorkload, configuresProgram, isOnlyAddition } from "./rowKinds.ts";
 import { describeTags } from "./rowText.ts";

@@ -15,7 +15,7 @@ import { isImageField } from "../../../../shared/manifest/imageReference.ts";
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import { printFlowValue } from "../../../../shared/ownership/wording/diffText.ts";
 import { containerListNames, findContainerIndex } from "../../../../shared/ownership/wording/fieldNames.ts";
-import type { PlanRow } from "../../rules/ledger/planRows.ts";
+import type { PlanRow } from "../../rules/threeWayDiff/planRows.ts";
 
 const chartLabels: readonly string[] = ["helm.sh/chart", "chart"];
 const crdVersionsPath = fieldPath("spec", "versions");

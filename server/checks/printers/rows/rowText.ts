@@ -7,7 +7,7 @@ import { findDifferingTags, parseImageReference } from "../../../../shared/manif
 import { containsMaskToken, describeMaskedSecrets } from "../../../../shared/masking/tokens.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { toSanitizedLine } from "../../../../shared/util/text.ts";
-import { isContestedRow, type PlanRow, staysAsLive } from "../../rules/ledger/planRows.ts";
+import { isContestedRow, type PlanRow, staysAsLive } from "../../rules/threeWayDiff/planRows.ts";
 import { type DiffDraft, finishDiff, noDiff, type RowDiff } from "./rowDiff.ts";
 import { draftDiff } from "./valueDiff.ts";
 import { printFlow } from "./valueYaml.ts";

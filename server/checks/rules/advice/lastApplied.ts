@@ -25,9 +25,9 @@ import {
 } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findDroppedFields, type RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { holdsOwnPart } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
+import { holdsOwnPart } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
 import { createMergeKeyTests, createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";

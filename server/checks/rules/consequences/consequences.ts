@@ -36,13 +36,13 @@ import {
   listReorderedLists,
   splitDifference,
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { templateGenerationPath } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
+import { templateGenerationPath } from "../../../../shared/ownership/prediction/threeWayDiff/storedForm.ts";
 import { mayKeepLiveValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { readReplicas } from "../advice/dataLoss.ts";
-import { markOtherContainers } from "../ledger/planRows.ts";
+import { markOtherContainers } from "../threeWayDiff/planRows.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";
 import { describeDifference, nameField } from "./differenceText.ts";

@@ -1,5 +1,5 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { adviseOnDuplicateItem } from "../lists/duplicateItem.ts";

@@ -10,8 +10,8 @@ import {
   type ListIgnoredForManager,
 } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
 import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { mentionChangedParts } from "../advice/ignoreRule.ts";
@@ -48,7 +48,7 @@ export const ignoredEdit: Rule = {
 };
 
 /** These findings say that no sync starts. What a sync does to the rows needs a finding of its own. */
-const noRows: readonly LedgerRow[] = [];
+const noRows: readonly DiffRow[] = [];
 
 /**
  * Reports an edit of a list that Argo CD does not notice because of a `managedFieldsManagers` ignore rule. The finding

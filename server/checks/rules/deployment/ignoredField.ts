@@ -17,9 +17,9 @@ import {
   listIgnoredParts,
   weighIgnoredEdit,
 } from "../../../../shared/ownership/prediction/history/ignoredEdits.ts";
-import { dependsOnUnknownValue } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
-import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
+import { dependsOnUnknownValue } from "../../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
+import { findRowsOf, listDiffRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
 import {
   formatOwnerNames,
@@ -86,7 +86,7 @@ export const ignoredField: Rule = {
     if (snapshot.policy?.ignore === undefined && !hasLookedUpPart(snapshot, [])) return;
     for (const field of listMisdirectedFields(snapshot)) report(describeMisdirectedField(snapshot, field));
     const reportedRows = new Set(findRowsOf(snapshot, findListsWithLostEdits(snapshot)));
-    const rows = listLedgerRows(snapshot).filter(
+    const rows = listDiffRows(snapshot).filter(
       (row) => row.isUnmet && !reportedRows.has(row) && !dependsOnUnknownValue(snapshot, row),
     );
     for (const path of rows.flatMap((row) => listIgnoredParts(snapshot, row.path))) {

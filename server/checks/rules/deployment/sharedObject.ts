@@ -10,7 +10,7 @@ import {
 import { ownsLastAppliedAnnotation, readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
 import { findHelmOwnershipMismatches } from "../../../../shared/ownership/owners/releaseOwnership.ts";
 import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
-import { predictStoredResult } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { predictStoredResult } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";

@@ -3,10 +3,10 @@ import { includesAutoscaler } from "../../../../shared/ownership/consequences/co
 import { isPatchedFromUnreadRelease } from "../../../../shared/ownership/model/releaseState.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import {
-  type LedgerRow,
-  listLedgerRows,
+  type DiffRow,
+  listDiffRows,
   predictStoredResult,
-} from "../../../../shared/ownership/prediction/ledger/rows.ts";
+} from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { isLeftUnpatched } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
@@ -30,7 +30,7 @@ export const unpatchedField: Rule = {
   check(snapshot, _prediction, report) {
     const { live, kind } = snapshot;
     if (live.state !== "live" || kind.schemaSource === "deduced") return;
-    const unpatchedRows = listLedgerRows(snapshot).filter((row) => isLeftUnpatched(snapshot, row));
+    const unpatchedRows = listDiffRows(snapshot).filter((row) => isLeftUnpatched(snapshot, row));
     for (const rows of groupBy(unpatchedRows, (row) => identifyPath(getDriftedPath(snapshot, row))).values()) {
       const [{ holders, result, written }] = rows;
       const path = getDriftedPath(snapshot, rows[0]);
@@ -50,6 +50,6 @@ export const unpatchedField: Rule = {
 };
 
 /** The row's field, or the item or map around it that is missing as a whole. */
-function getDriftedPath(snapshot: Snapshot, { path }: LedgerRow): FieldPath {
+function getDriftedPath(snapshot: Snapshot, { path }: DiffRow): FieldPath {
   return path.slice(0, findExistingPathPrefix(predictStoredResult(snapshot), path, snapshot.kind.type).length + 1);
 }

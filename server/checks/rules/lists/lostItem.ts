@@ -3,12 +3,12 @@ import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholder
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { getClientSideToolName } from "../../../../shared/ownership/owners/managers.ts";
-import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   findValidationErrors,
   getValidationErrorPath,
 } from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { findRowsOf, listDiffRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -55,7 +55,7 @@ const listLostItems = memoize((snapshot: Snapshot): readonly FieldPath[] => {
     .filter((validationError) => validationError.kind === "duplicate")
     .map((validationError) => getValidationErrorPath(validationError));
   const itemPaths: FieldPath[] = [];
-  for (const { path } of listLedgerRows(snapshot).filter(
+  for (const { path } of listDiffRows(snapshot).filter(
     (row) => row.written !== undefined && row.result === undefined && row.ordinal === 0,
   )) {
     const existingDepth = findExistingPathPrefix(result.object, path, kind.type).length;

@@ -1,6 +1,6 @@
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { conjugateSetForManagers } from "../ownership/conflictMessages.ts";

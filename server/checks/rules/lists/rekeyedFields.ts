@@ -6,9 +6,9 @@ import { endsInMergeKey, isAtOrBelow } from "../../../../shared/fieldpath/pathEl
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { findRowsOf, predictStoredResult } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { isSameStoredValue } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
+import { findRowsOf, predictStoredResult } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { isSameStoredValue } from "../../../../shared/ownership/prediction/threeWayDiff/storedForm.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 

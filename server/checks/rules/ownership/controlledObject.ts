@@ -13,7 +13,7 @@ import {
 } from "../../../../shared/ownership/owners/origin/owningResource.ts";
 import { readPlatformOrigin } from "../../../../shared/ownership/owners/origin/platformOrigins.ts";
 import { findAppliersManagedFieldsEntry } from "../../../../shared/ownership/owners/owners.ts";
-import { listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listDiffRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import {
   describePlaceOfChange,
@@ -150,7 +150,7 @@ function listEditedPlatformFields(
     standings: evidencedStandings,
     evidence: "",
   } as const;
-  return listLedgerRows(applier.decided ? snapshot : { ...snapshot, applier: forcingApplier })
+  return listDiffRows(applier.decided ? snapshot : { ...snapshot, applier: forcingApplier })
     .filter(({ isChanged }) => isChanged)
     .map(({ path, holders }) => ({ path, origins: origins.filter(({ entry }) => holders.includes(entry)) }))
     .filter((field) => field.origins.length > 0);

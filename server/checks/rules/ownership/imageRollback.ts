@@ -9,8 +9,8 @@ import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts"
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { listKnownValues } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { isEditedByUser } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import { findRowsOf, predictStoredResult } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { findRowsOf, predictStoredResult } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 import { composeOverwriteMessage } from "./overwriteMessages.ts";

@@ -13,9 +13,9 @@ import {
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
-import { isRowInDoubt } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf, listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { isRowInDoubt } from "../../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { findRowsOf, listOmittedRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import {
   describeFieldGroup,
   formatFieldPaths,
@@ -29,11 +29,11 @@ import {
 } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
-import type { SimulatedAdvice } from "../ledger/simulatedAdvice.ts";
-import { acceptAdvice } from "../ledger/simulatedAdvice.ts";
 import { locateFieldGroup } from "../missingFields.ts";
 import { listCopiedRemovals } from "../removals/leftBehind.ts";
 import type { RowFinding, Rule } from "../rule.ts";
+import type { SimulatedAdvice } from "../threeWayDiff/simulatedAdvice.ts";
+import { acceptAdvice } from "../threeWayDiff/simulatedAdvice.ts";
 import { conjugateSetForManagers } from "./conflictMessages.ts";
 
 /**
@@ -116,7 +116,7 @@ function describeUnownedListItems(snapshot: Snapshot): readonly RowFinding[] {
   if (applierEntry?.operation !== "Apply" || isPartialManifest(snapshot)) return [];
   const isOwnedAsWhole = (path: FieldPath): boolean =>
     has(applierEntry.fields, path) && subsetAt(applierEntry.fields, path) === undefined;
-  const isInSuchList = ({ path }: LedgerRow): boolean =>
+  const isInSuchList = ({ path }: DiffRow): boolean =>
     path.some((element, index) => element.kind !== "field" && isOwnedAsWhole(path.slice(0, index)));
   const rows = listOmittedRows(snapshot).filter(
     (row) => row.holders.length === 0 && !row.isChanged && isInSuchList(row) && !isRowInDoubt(snapshot, row),

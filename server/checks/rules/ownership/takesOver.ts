@@ -5,10 +5,10 @@ import { lacksOnlyDroppedZeroValues } from "../../../../shared/ownership/predict
 import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { explainEquivalentValues } from "../../../../shared/ownership/wording/changeText.ts";
 import { willBeWrittenBack } from "../advice/filledFields.ts";
-import { makesOnlyOwnChange } from "../ledger/severity.ts";
 import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
 import type { Rule } from "../rule.ts";
+import { makesOnlyOwnChange } from "../threeWayDiff/severity.ts";
 import { locateConflict } from "./applyConflict.ts";
 import { describeFieldOverwrite } from "./overwriteMessages.ts";
 

@@ -25,9 +25,9 @@ import {
 import { adviseAgainstReplacing } from "../advice/replacing.ts";
 import { isSecretData } from "../advice/secrets.ts";
 import { isLiveObjectEffect, simulateCommand } from "../commands/simulateCommand.ts";
-import type { SimulatedAdvice } from "../ledger/simulatedAdvice.ts";
-import { acceptAdvice } from "../ledger/simulatedAdvice.ts";
 import { planDisowning } from "../retirement/disownFields.ts";
+import type { SimulatedAdvice } from "../threeWayDiff/simulatedAdvice.ts";
+import { acceptAdvice } from "../threeWayDiff/simulatedAdvice.ts";
 /** Undefined if no way passes its simulation. */
 export function simulateKeepingFields(
   snapshot: Snapshot,

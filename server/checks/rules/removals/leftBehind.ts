@@ -20,19 +20,19 @@ import {
 import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { listKnownValues } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { isOnlyNormalized } from "../../../../shared/ownership/prediction/history/normalization.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { listOmittedRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { isLeftToItsWriter } from "../ledger/severity.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { planRetirement, type Retirement } from "../retirement/planRetirement.ts";
 import { nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
+import { isLeftToItsWriter } from "../threeWayDiff/severity.ts";
 
 /**
  * The live object has fields that the file lacks, and that a previous tool set: Helm before a move to Argo CD, a
@@ -116,13 +116,13 @@ export function listCopiedRemovals(snapshot: Snapshot): readonly Leftover[] {
 }
 
 /** Whether the holder applied a copy of the object, or is a program that may have normalized a custom resource's list. */
-export function mayHaveOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry, { theirs }: LedgerRow): boolean {
+export function mayHaveOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry, { theirs }: DiffRow): boolean {
   if (holder.operation === "Apply") return hasCopiedManifest(snapshot, holder);
   const isProgram = holder.subresource === "" && ["controller", "unknown"].includes(getManagerRole(snapshot, holder));
   return isProgram && isList(theirs) && theirs.some(isMap) && !isBuiltInKind(snapshot.object);
 }
 
-function hasOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry, row: LedgerRow): boolean {
+function hasOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry, row: DiffRow): boolean {
   if (!mayHaveOnlyCopied(snapshot, holder, row)) return false;
   if (holder.operation === "Apply") return true;
   const lastWritten = listKnownValues(snapshot, row.path).find((value) => value !== null);

@@ -9,13 +9,13 @@ import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { findConflict } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import { dependsOnUnknownValue } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { dependsOnUnknownValue } from "../../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import {
   getWrittenObject,
-  listLedgerRows,
+  listDiffRows,
   predictStoredResult,
-} from "../../../../shared/ownership/prediction/ledger/rows.ts";
+} from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { getFinalApplyOutcome, isRecreatedByDeployer } from "../../../../shared/ownership/refusals/outcome.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -47,7 +47,7 @@ export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly RowF
 }
 
 interface ChangedKey extends FilledSecretKey {
-  readonly row: LedgerRow;
+  readonly row: DiffRow;
   readonly sent: Value | undefined;
   /**
    * The path at which the data loss is reported: the key's path, or `data` if the apply leaves no key. The ordinary
@@ -61,7 +61,7 @@ function listChangedKeys(snapshot: Snapshot): readonly ChangedKey[] {
   const { applier, object, kind, live } = snapshot;
   if (object.kind !== "Secret" || !applier.decided || kind.schemaSource === "deduced") return [];
   // A conflict on another field only delays the loss, until the user resolves it or forces the apply.
-  const rows = listLedgerRows(snapshot).filter(
+  const rows = listDiffRows(snapshot).filter(
     (row) => row.isChanged && findConflict(snapshot, row.path) === undefined && !dependsOnUnknownValue(snapshot, row),
   );
   if (rows.length === 0 || isRecreatedByDeployer(snapshot) || getFinalApplyOutcome(snapshot).verdict === "refused")

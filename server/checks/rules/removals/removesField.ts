@@ -15,11 +15,11 @@ import {
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { hasUnpassedPatch } from "../../../../shared/ownership/prediction/patchedFields.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import {
   formatFieldPaths,
@@ -31,9 +31,9 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isFromChart } from "../advice/charts.ts";
 import { categorizeField } from "../consequences/categories.ts";
-import { rateRow } from "../ledger/severity.ts";
 import { locateFieldGroup } from "../missingFields.ts";
 import type { RowFinding, Rule } from "../rule.ts";
+import { rateRow } from "../threeWayDiff/severity.ts";
 import { simulateKeepingFields } from "./keepingAdvice.ts";
 import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
 
@@ -187,13 +187,13 @@ function qualifyEstimatedRemoval(snapshot: Snapshot, finding: RowFinding, fieldC
 }
 
 /** Names the parts of a removed field that were changed in the cluster, although no other manager owns them. */
-function mentionUnownedChanges(snapshot: Snapshot, rows: readonly LedgerRow[]): string {
+function mentionUnownedChanges(snapshot: Snapshot, rows: readonly DiffRow[]): string {
   const fields = joinRows(snapshot, rows);
   if (fields.length === 0) return "";
   return `. That includes ${formatFieldPaths(fields)}, whose live ${pluralize(fields.length, "value is", "values are")} not from your files`;
 }
 
-/** Whether a removal does harm even if it is the user's own. The ledger tells whether it undoes somebody's change. */
+/** Whether a removal does harm even if it is the user's own. The three-way diff tells whether it undoes somebody's change. */
 function isHarmfulRemoval(snapshot: Snapshot, { path, becomes, others }: RemovedField): boolean {
   const isReset = typeof becomes !== "string";
   return (

@@ -12,8 +12,8 @@ import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { listIgnoredParts } from "../../../../shared/ownership/prediction/history/ignoredEdits.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import { findRowsOf, type LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { type DiffRow, findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { holdsPrivateValue, isLiveValueMarked } from "../../../../shared/ownership/prediction/valueMarks.ts";
 import { listLiveOnlyFields } from "../../../../shared/ownership/wording/changeText.ts";
 import {
@@ -61,6 +61,6 @@ export function planMapReplacement(snapshot: Snapshot, path: FieldPath): Advised
   return planReplacingCommand(snapshot, target, { fields: [{ path }], patch, purpose });
 }
 
-function findRowAt(snapshot: Snapshot, path: FieldPath): LedgerRow | undefined {
+function findRowAt(snapshot: Snapshot, path: FieldPath): DiffRow | undefined {
   return findRowsOf(snapshot, [{ path }]).find((row) => equalPaths(row.path, path));
 }

@@ -12,8 +12,8 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import type { RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findDeprecatedAlias, isCurrentEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import { templateGenerationPath } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { dropRefusedFields, predict, withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
+import { templateGenerationPath } from "../../../../shared/ownership/prediction/threeWayDiff/storedForm.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { type Consequence, listConsequences } from "../consequences/consequences.ts";

@@ -21,8 +21,8 @@ import {
 import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
 import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import {

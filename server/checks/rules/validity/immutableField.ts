@@ -3,10 +3,10 @@ import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { isList, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { mayDifferByAdmission } from "../../../../shared/ownership/prediction/admission/changes.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { maySendLiveValue } from "../../../../shared/ownership/prediction/placeholderValues.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { hasUnmodelledDeployerOptions } from "../../../../shared/ownership/refusals/outcome.ts";
 import {
   findImmutableFieldChanges,

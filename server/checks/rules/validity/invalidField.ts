@@ -10,9 +10,9 @@ import {
 } from "../../../../shared/ownership/prediction/completeness.ts";
 import { findContestedField } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findDroppedFields, findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import {
   findClashesWithAdmission,
   findInvalidFields,

@@ -13,9 +13,9 @@ import {
   isApplyEntryOf,
 } from "../../../../shared/ownership/owners/owners.ts";
 import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { isNormalizedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import {
   formatOwnerNames,
   formatShortFieldPath,

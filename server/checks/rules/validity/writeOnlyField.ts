@@ -3,10 +3,10 @@ import { field } from "../../../../shared/fieldpath/pathElement.ts";
 import { emptySet, has } from "../../../../shared/fieldpath/set.ts";
 import { findAppliersManagedFieldsEntry } from "../../../../shared/ownership/owners/owners.ts";
 import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { listOmittedRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
@@ -27,8 +27,8 @@ export const writeOnlyField: Rule = {
   check(snapshot, _prediction, report) {
     if (snapshot.object.kind !== "Secret") return;
     const applierEntry = findAppliersManagedFieldsEntry(snapshot);
-    const toStringDataPath = ({ path }: LedgerRow): FieldPath => [field("stringData"), ...path.slice(1)];
-    const wasInStringData = (row: LedgerRow): boolean =>
+    const toStringDataPath = ({ path }: DiffRow): FieldPath => [field("stringData"), ...path.slice(1)];
+    const wasInStringData = (row: DiffRow): boolean =>
       has(applierEntry?.fields ?? emptySet, toStringDataPath(row)) ||
       valueAtPath(findBase(snapshot).record, toStringDataPath(row), snapshot.kind.type) !== undefined;
     const stayingRows = listOmittedRows(snapshot).filter(

@@ -1,6 +1,6 @@
 /**
  * Finds the user's own values behind the `lookup` that Leave writes into a template. That `lookup` is a chart's ignore
- * rule, so the ledger needs both what the files say and what Helm sends.
+ * rule, so the three-way diff needs both what the files say and what Helm sends.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";

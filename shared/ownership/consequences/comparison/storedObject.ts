@@ -12,9 +12,9 @@ import { findBundledKind } from "../../../schema/bundled.ts";
 import { withDefaults } from "../../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { convertMaskedStringData } from "../../model/stringData.ts";
-import { withoutDiscardedFields } from "../../prediction/ledger/storedForm.ts";
 import { predict } from "../../prediction/predict.ts";
 import { getSentObject } from "../../prediction/sentObject.ts";
+import { withoutDiscardedFields } from "../../prediction/threeWayDiff/storedForm.ts";
 import { dropUndeclaredFields } from "../predictWrite.ts";
 
 /** Undefined if the apply is not predicted to succeed. */

@@ -22,8 +22,8 @@ import { findBase } from "../history/base.ts";
 import { isSameValue, wasInFiles } from "../history/fieldBase.ts";
 import { isSentAsWritten } from "../history/lastWrite.ts";
 import { memoizeByHistory } from "../history/memoizeByHistory.ts";
-import { getStoredManifest } from "../ledger/storedForm.ts";
 import { isAddedByDeployer } from "../sentObject.ts";
+import { getStoredManifest } from "../threeWayDiff/storedForm.ts";
 import { hasSecondSign, resemblesAdmission } from "./signs.ts";
 
 /** The change of a field, or of the atomic value around it. */

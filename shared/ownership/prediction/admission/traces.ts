@@ -16,7 +16,7 @@ import { isGoZeroValue } from "../../model/compareValues.ts";
 import { findServerDefault } from "../../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
-import { templateGenerationPath } from "../ledger/storedForm.ts";
+import { templateGenerationPath } from "../threeWayDiff/storedForm.ts";
 
 export interface MutatorTraces {
   readonly addedPaths: readonly FieldPath[];

@@ -1,5 +1,5 @@
 /**
- * Selects the ledger's rows that the applier sent before and the manifest no longer has. They are removed, reset to a
+ * Selects the three-way diff's rows that the applier sent before and the manifest no longer has. They are removed, reset to a
  * default, or kept by other managers. A list item whose merge key changed counts too, since the API server sees one
  * item removed and another added. Invariant: only what the applier owns or adopts can be removed. Nothing is reported
  * for a partial manifest, differing copies or a deduced schema, nor for what a deployer adds by itself.
@@ -35,11 +35,11 @@ import { formatOwnerNames, formatShortFieldPath, formatShortValue, withVerbSet }
 import { getPatchOriginal } from "../clientSideApply.ts";
 import { getManifestCompleteness, isDecisiveCopy, isOmittedFromManifest, isPartialManifest } from "../completeness.ts";
 import { listContestedFields } from "../contestedFields.ts";
-import type { LedgerRow } from "../ledger/rows.ts";
-import { listOmittedRows } from "../ledger/rows.ts";
 import { type FieldConflict, predictObjectAfterApply, withoutFields } from "../predict.ts";
 import { findValidationErrors, getValidationErrorPath, listIntendedPathsOfTypos } from "../schemaProblems.ts";
 import { isAddedByDeployer } from "../sentObject.ts";
+import type { DiffRow } from "../threeWayDiff/rows.ts";
+import { listOmittedRows } from "../threeWayDiff/rows.ts";
 import { isRequiredField } from "../withoutField.ts";
 
 /**
@@ -49,7 +49,7 @@ import { isRequiredField } from "../withoutField.ts";
 export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize((snapshot) => {
   const rows = listOmittedRows(snapshot);
   if (rows.length === 0 || isPartialManifest(snapshot)) return noDroppedFields;
-  const wasSent = (row: LedgerRow): boolean => isWithdrawn(snapshot, row);
+  const wasSent = (row: DiffRow): boolean => isWithdrawn(snapshot, row);
   return groupDroppedRows(snapshot, [
     ...rows.filter(wasSent),
     ...rows.filter((row) => !wasSent(row) && isDeletedByAdoption(snapshot, row)),
@@ -57,7 +57,7 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
 });
 
 /** Whether the apply withdraws a field by omitting it. A replace does so for all but the controllers' fields. */
-function isWithdrawn(snapshot: Snapshot, { path, holders }: LedgerRow): boolean {
+function isWithdrawn(snapshot: Snapshot, { path, holders }: DiffRow): boolean {
   const { applier, kind } = snapshot;
   if (!applier.decided || applier.with === "server-side")
     return holders.some((holder) => holder === findAppliersManagedFieldsEntry(snapshot));
@@ -75,7 +75,7 @@ export function listRemovalsInDoubt(snapshot: Snapshot): readonly RemovedField[]
 }
 
 /** Joins rows that the file lacks into the largest fields that go or stay as a whole. */
-function groupDroppedRows(snapshot: Snapshot, rows: readonly LedgerRow[]): DroppedFields {
+function groupDroppedRows(snapshot: Snapshot, rows: readonly DiffRow[]): DroppedFields {
   const { kind, live, object } = snapshot;
   if (rows.length === 0 || !isDecisiveCopy(snapshot) || live.state !== "live" || kind.schemaSource === "deduced")
     return noDroppedFields;
@@ -191,7 +191,7 @@ const noDroppedFields: DroppedFields = { removed: [], keptByOtherOwners: [], def
  * Whether the field goes because the deployer adopts its holder's entry. The fields of manual edits and of earlier
  * client-side applies are leftovers instead, which have other words and resolutions.
  */
-function isDeletedByAdoption(snapshot: Snapshot, { path, holders }: LedgerRow): boolean {
+function isDeletedByAdoption(snapshot: Snapshot, { path, holders }: DiffRow): boolean {
   const holdsLeftovers = (entry: ManagedFieldsEntry): boolean =>
     (getManagerRole(snapshot, entry) === "hand" && !writesWholeObjects(entry.manager)) ||
     ownsLastAppliedAnnotation(entry) ||

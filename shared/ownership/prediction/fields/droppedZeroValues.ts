@@ -17,11 +17,11 @@ import { isManualEdit } from "../../owners/roles.ts";
 import { findFieldBase } from "../history/fieldBase.ts";
 import { findLastWrite, readEntryTime } from "../history/lastWrite.ts";
 import { listStoredHunks } from "../history/storedHunks.ts";
-import type { LedgerRow } from "../ledger/rows.ts";
 import { listOtherHolders } from "../otherHolders.ts";
+import type { DiffRow } from "../threeWayDiff/rows.ts";
 
 /** Whether the live value is the last applied one, or else the file's, without the zero values that the controller omits. */
-export function lacksOnlyDroppedZeroValues(snapshot: Snapshot, row: LedgerRow): boolean {
+export function lacksOnlyDroppedZeroValues(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, written, theirs } = row;
   const controllers = listUpdatingControllers(snapshot);
   if (written === undefined || controllers.size === 0) return false;

@@ -1,5 +1,5 @@
 /**
- * Sorts the ledger's rows into leftovers: live fields that applying the same file to an empty cluster would not
+ * Sorts the three-way diff's rows into leftovers: live fields that applying the same file to an empty cluster would not
  * create. Each leftover is classified by the role of its managers. Fields of a controller or of an unknown manager are
  * not leftovers. Neither are server defaults, nor values that no manager owns, such as those that admission adds.
  *
@@ -40,9 +40,9 @@ import {
 import { getManagerRole, hasDeployedManifest } from "../../owners/roles.ts";
 import { getManifestCompleteness, isDecisiveCopy, isPartialManifest } from "../completeness.ts";
 import { wasInFiles } from "../history/fieldBase.ts";
-import type { LedgerRow } from "../ledger/rows.ts";
-import { listOmittedRows } from "../ledger/rows.ts";
 import { predictObjectAfterApply, withoutFields } from "../predict.ts";
+import type { DiffRow } from "../threeWayDiff/rows.ts";
+import { listOmittedRows } from "../threeWayDiff/rows.ts";
 import { isCertificateInjection, listInjectedCertificates } from "./injectedCertificates.ts";
 
 /**
@@ -189,7 +189,7 @@ export function getEntryFate(snapshot: Snapshot, entry: ManagedFieldsEntry): Lef
 
 function toLeftover(
   context: LeftoverContext,
-  row: LedgerRow,
+  row: DiffRow,
   owner: ManagedFieldsEntry,
   role: Leftover["role"],
 ): Leftover | undefined {
@@ -240,7 +240,7 @@ function isMissingFromManifest({ snapshot, manifest }: LeftoverContext, leaf: Fi
  */
 function wasChosenByOwner(
   context: LeftoverContext,
-  { path: leaf, isChanged, theirs = null }: LedgerRow,
+  { path: leaf, isChanged, theirs = null }: DiffRow,
   owner: ManagedFieldsEntry,
   role: Leftover["role"],
 ): boolean {

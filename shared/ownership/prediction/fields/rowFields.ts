@@ -1,4 +1,4 @@
-/** Joins the ledger's rows into the fields that a person would name, such as a whole list item in place of its parts. */
+/** Joins the three-way diff's rows into the fields that a person would name, such as a whole list item in place of its parts. */
 
 import { equalValues } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
@@ -13,22 +13,22 @@ import { replicasPath } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../model/snapshot.ts";
 import type { NonEmptyArray } from "../../wording/groupByAncestor.ts";
-import type { LedgerRow } from "../ledger/rows.ts";
-import { findRowsOf, getWrittenObject } from "../ledger/rows.ts";
 import { listOtherHolders } from "../otherHolders.ts";
 import type { FieldConflict } from "../predict.ts";
+import type { DiffRow } from "../threeWayDiff/rows.ts";
+import { findRowsOf, getWrittenObject } from "../threeWayDiff/rows.ts";
 /** A field with its rows. `managers` are the holders other than this deployer, and may be empty. */
 export interface RowField extends FieldConflict {
-  readonly rows: NonEmptyArray<LedgerRow>;
+  readonly rows: NonEmptyArray<DiffRow>;
 }
 
-export function joinRows(snapshot: Snapshot, rows: readonly LedgerRow[]): readonly RowField[] {
+export function joinRows(snapshot: Snapshot, rows: readonly DiffRow[]): readonly RowField[] {
   const placedRows = rows.flatMap((row) => {
     const addedKeys = listAddedKeys(row);
     return (addedKeys.length > 0 ? addedKeys : [widenRow(snapshot, row)]).map((path) => ({ row, path }));
   });
   return [...groupBy(placedRows, ({ path }) => printPath(path)).values()].map(([{ path, row }, ...others]) => {
-    const fieldRows: NonEmptyArray<LedgerRow> = [row, ...others.map((other) => other.row)];
+    const fieldRows: NonEmptyArray<DiffRow> = [row, ...others.map((other) => other.row)];
     return { ...toRowField(snapshot, path, fieldRows), rows: fieldRows };
   });
 }
@@ -37,7 +37,7 @@ export function joinRows(snapshot: Snapshot, rows: readonly LedgerRow[]): readon
 export function toRowField(
   snapshot: Snapshot,
   path: FieldPath,
-  rows: readonly LedgerRow[] = findRowsOf(snapshot, [{ path }]),
+  rows: readonly DiffRow[] = findRowsOf(snapshot, [{ path }]),
 ): FieldConflict {
   const { object, live, kind } = snapshot;
   const liveValue = valueAtPath(getUpToDateLiveObject(live), path, kind.type);
@@ -54,7 +54,7 @@ export function toRowField(
  * The outermost item or struct around a row that the cluster lacks, or the outermost item that the file lacks. A list
  * or map vanishes with its last entry, but its entries are decided one by one.
  */
-function widenRow({ object, live, kind }: Snapshot, { path, theirs, written }: LedgerRow): FieldPath {
+function widenRow({ object, live, kind }: Snapshot, { path, theirs, written }: DiffRow): FieldPath {
   if (theirs !== undefined && written !== undefined) return path;
   const lackingObject = theirs === undefined ? (getUpToDateLiveObject(live) ?? null) : getWrittenObject(object);
   const existingLength = findExistingPathPrefix(lackingObject, path, kind.type).length;
@@ -67,14 +67,14 @@ function widenRow({ object, live, kind }: Snapshot, { path, theirs, written }: L
 }
 
 /** The keys that the apply adds to an atomic map, if it changes nothing else in it. The map's owner has none of them. */
-export function listAddedKeys({ path, theirs, result, written }: LedgerRow): readonly FieldPath[] {
+export function listAddedKeys({ path, theirs, result, written }: DiffRow): readonly FieldPath[] {
   if (!isMap(theirs) || !isMap(result) || !isMap(written)) return [];
   if (![...theirs].every(([key, value]) => equalValues(value, result.get(key) ?? null))) return [];
   return [...result.keys()].filter((key) => !theirs.has(key)).map((key) => [...path, field(key)]);
 }
 
 /** Whether the apply only adds to the live object in this row. */
-export function isAddition(row: LedgerRow): boolean {
+export function isAddition(row: DiffRow): boolean {
   return row.theirs === undefined || listAddedKeys(row).length > 0;
 }
 

@@ -16,7 +16,6 @@ import { listRequiredFields } from "../../model/recordedValidation.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isPartialManifest } from "../../prediction/completeness.ts";
 import { listAdmittedRows, predictWithFileValues } from "../../prediction/fields/admittedFields.ts";
-import type { LedgerRow } from "../../prediction/ledger/rows.ts";
 import {
   dropRefusedFields,
   listRefusedPaths,
@@ -26,6 +25,7 @@ import {
 } from "../../prediction/predict.ts";
 import { selectTypedPart } from "../../prediction/schemaProblems.ts";
 import { getSentObject } from "../../prediction/sentObject.ts";
+import type { DiffRow } from "../../prediction/threeWayDiff/rows.ts";
 import { listValidatorsOfStruct, validateMetadata } from "./builtIn.ts";
 import { validateObjectName } from "./formats.ts";
 import {
@@ -57,7 +57,7 @@ export const findClashesWithAdmission: (snapshot: Snapshot) => readonly ClashWit
   if (invalidFields.length === 0 || live.state !== "live") return [];
   const liveObject = live.live.object;
   const admittedRows = listAdmittedRows(snapshot);
-  const listCuredBy = (rows: readonly LedgerRow[]): readonly InvalidField[] => {
+  const listCuredBy = (rows: readonly DiffRow[]): readonly InvalidField[] => {
     if (rows.length === 0) return [];
     const remaining = findInvalidFieldsInUpdate(snapshot, liveObject, predictWithFileValues(snapshot, rows));
     const remainingNames = new Set(remaining.map(getPathWithoutIndexes));

@@ -82,7 +82,7 @@ describe("an ignore rule that cannot be written here is tried on the object", ()
       expect(tryRule("manager=argocd-controller", deployer)).toMatchObject({
         nextApply: "holds",
         laterEdit: "ignored",
-        failsLedger: false,
+        failsDiffCheck: false,
       }),
   );
 

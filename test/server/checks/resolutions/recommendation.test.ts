@@ -3,8 +3,8 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
+import { failsDiffCheckUntried, passesDiffCheck } from "../../../../server/checks/resolutions/diffCheck.ts";
 import { findDispute, findDisputeAt } from "../../../../server/checks/resolutions/dispute.ts";
-import { failsLedgerUntried, passesLedger } from "../../../../server/checks/resolutions/ledgerGate.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
 import { recommendIntent } from "../../../../server/checks/resolutions/recommendation.ts";
 import { withApplyOptions } from "../../../../server/checks/resolutions/steps.ts";
@@ -47,12 +47,12 @@ const autoscaler = "@kube-controller-manager=Update/scale";
 test.each([
   ["undoes a change in the cluster", { base: "2", mine: "2", theirs: "5" }, false],
   ["delivers the user's edit", { base: "2", mine: "3", theirs: "2" }, true],
-])("the ledger judges a force that %s, whoever holds the field", (_, values, passes) => {
+])("the three-way diff judges a force that %s, whoever holds the field", (_, values, passes) => {
   const { dispute } = judge({ ...replicas, ...values, owners: "@tuner" });
   const options = [{ kind: "force" }] as const;
   const forced = withApplyOptions(dispute.snapshot, options);
-  expect(failsLedgerUntried(dispute, "keep-mine")).toBe(!passes);
-  expect(passesLedger(dispute, { intent: "keep-mine", options }, forced)).toBe(passes);
+  expect(failsDiffCheckUntried(dispute, "keep-mine")).toBe(!passes);
+  expect(passesDiffCheck(dispute, { intent: "keep-mine", options }, forced)).toBe(passes);
 });
 
 describe("a single value", () => {

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { check, read, record, settings, withCommits } from "./ledgerFixtures.ts";
+import { check, read, record, settings, withCommits } from "./threeWayDiffFixtures.ts";
 
 const container = '.spec.template.spec.containers[name="web"]';
 const podSpec = (lines: readonly string[]) =>

@@ -6,7 +6,7 @@ import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapsh
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { historyOf } from "../../../support/commitHistory.ts";
 import { now } from "../../../support/snapshots.ts";
-import { check, read, record, settings, withCommits } from "./ledgerFixtures.ts";
+import { check, read, record, settings, withCommits } from "./threeWayDiffFixtures.ts";
 
 const recordedLive = `${record({ data: { a: "fix" } })}data:\n  a: fix # @kubectl-edit=Update`;
 const sharedLive = "data:\n  a: fix # @ci @kubectl-edit=Update";

@@ -4,10 +4,10 @@ import { assert, describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { findDisputeAt } from "../../../../server/checks/resolutions/dispute.ts";
 import { findReasonToAsk } from "../../../../server/checks/resolutions/reasonToAsk.ts";
-import { listPlanRows } from "../../../../server/checks/rules/ledger/planRows.ts";
+import { listPlanRows } from "../../../../server/checks/rules/threeWayDiff/planRows.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { setUp } from "../../../support/resolve.ts";
-import { check, read, record, withCommits } from "./ledgerFixtures.ts";
+import { check, read, record, withCommits } from "./threeWayDiffFixtures.ts";
 
 const listRecommended = (snapshot: Parameters<typeof checkSnapshot>[0]) =>
   checkSnapshot(snapshot).flatMap(

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
-import { check, read, record, settings } from "./ledgerFixtures.ts";
+import { check, read, record, settings } from "./threeWayDiffFixtures.ts";
 
 test("asks for the applier of an object created by an unknown program", () =>
   checkDiagnostics(`

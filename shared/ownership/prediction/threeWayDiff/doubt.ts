@@ -1,4 +1,4 @@
-/** Finds the rows whose value in the file, or whose result, is not known. The ledger blames nobody for those. */
+/** Finds the rows whose value in the file, or whose result, is not known. The three-way diff blames nobody for those. */
 
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { field, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
@@ -24,11 +24,11 @@ import {
   listIntendedPathsOfTypos,
 } from "../schemaProblems.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
-import type { LedgerRow } from "./rows.ts";
+import type { DiffRow } from "./rows.ts";
 import { readRowValue } from "./rows.ts";
-export const isRowInDoubt: (snapshot: Snapshot, row: LedgerRow) => boolean = memoizeByHistory(computeDoubt);
+export const isRowInDoubt: (snapshot: Snapshot, row: DiffRow) => boolean = memoizeByHistory(computeDoubt);
 
-function computeDoubt(snapshot: Snapshot, row: LedgerRow): boolean {
+function computeDoubt(snapshot: Snapshot, row: DiffRow): boolean {
   const { kind } = snapshot;
   const { path, mine, theirs } = row;
   if (isLeftToLaterCopy(snapshot, row) || predictObjectAfterApply(snapshot) === undefined) return true;
@@ -42,7 +42,7 @@ function computeDoubt(snapshot: Snapshot, row: LedgerRow): boolean {
 }
 
 /** Whether a later declaration of the same object decides the row, and so has its finding. */
-export function isLeftToLaterCopy(snapshot: Snapshot, row: LedgerRow): boolean {
+export function isLeftToLaterCopy(snapshot: Snapshot, row: DiffRow): boolean {
   const laterCopy = snapshot.duplicates?.after;
   if (laterCopy === undefined) return false;
   return row.written === undefined || readRowValue(snapshot, mergeStringDataIntoData(laterCopy), row) !== undefined;
@@ -61,7 +61,7 @@ const getInvalidFields = memoize((snapshot: Snapshot) => {
 });
 
 /** Whether the field, or its absence, depends on a placeholder or on an input that is known only at apply time. */
-export function dependsOnUnknownValue(snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+export function dependsOnUnknownValue(snapshot: Snapshot, { path, written }: DiffRow): boolean {
   const { object } = snapshot;
   if (findUnknownInputAffecting(snapshot, path) !== undefined) return true;
   if (!mayHavePlaceholder(object)) return false;

@@ -1,4 +1,4 @@
-/** Compares a row of the ledger with its base, to tell whose change the apply carries out, undoes or loses. */
+/** Compares a row of the three-way diff with its base, to tell whose change the apply carries out, undoes or loses. */
 
 import { endsInMergeKey, type FieldPath } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
@@ -17,7 +17,7 @@ import { findMergeKeys } from "../history/threeWayMerge.ts";
 import { listOtherHolders } from "../otherHolders.ts";
 import { isAddedByDeployer } from "../sentObject.ts";
 import { isRowInDoubt } from "./doubt.ts";
-import type { LedgerRow } from "./rows.ts";
+import type { DiffRow } from "./rows.ts";
 import { readRowValue } from "./rows.ts";
 import { getStoredManifest, isSameStoredValue } from "./storedForm.ts";
 /**
@@ -29,7 +29,7 @@ import { getStoredManifest, isSameStoredValue } from "./storedForm.ts";
  */
 export type RowOutcome = "arrives" | "undone" | "not-arriving" | "unattributed" | "differs";
 
-export const judgeRow: (snapshot: Snapshot, row: LedgerRow) => RowOutcome = memoizeByHistory((snapshot, row) => {
+export const judgeRow: (snapshot: Snapshot, row: DiffRow) => RowOutcome = memoizeByHistory((snapshot, row) => {
   const { admission } = row;
   // The live value is then the last apply's own result, so nobody's change is at stake.
   if (admission?.recurs && admission.isEdited === row.isChanged) return row.isChanged ? "arrives" : "differs";
@@ -44,7 +44,7 @@ export const judgeRow: (snapshot: Snapshot, row: LedgerRow) => RowOutcome = memo
  * Whether the result of an atomic list or map has a value of a possible base that the live one lacks. Which list items
  * correspond is a guess, so what counts as the user's new item may be their edit of one that was removed in the cluster.
  */
-export function restoresRemovedValue(snapshot: Snapshot, { path, theirs, result }: LedgerRow): boolean {
+export function restoresRemovedValue(snapshot: Snapshot, { path, theirs, result }: DiffRow): boolean {
   if (!isCollection(theirs) || !isCollection(result)) return false;
   const baseLeaves = new Set(listPossibleBases(snapshot, path).flatMap((value) => listLeaves(value)));
   const liveLeaves = new Set(listLeaves(theirs));
@@ -55,7 +55,7 @@ export function restoresRemovedValue(snapshot: Snapshot, { path, theirs, result 
  * Whether the live value of a removed field is the user's alone, or still has an applied key, item or line beside the
  * others' changes. An item's merge key does not count, since the others' parts of the item need it.
  */
-export function holdsOwnPart(snapshot: Snapshot, row: LedgerRow): boolean {
+export function holdsOwnPart(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, theirs } = row;
   if (theirs === undefined || endsInMergeKey(path)) return false;
   if (judgeRow(snapshot, row) === "arrives") return listOtherHolders(snapshot, row).length === 0;
@@ -67,7 +67,7 @@ function listParts(value: Value): readonly string[] {
   return typeof value === "string" ? value.split("\n").filter((line) => line.trim() !== "") : listLeaves(value);
 }
 
-function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {
+function losesEdit(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, ordinal, written, mine, result, admission } = row;
   if (admission?.isEdited && !row.isChanged && written !== undefined)
     return hasChangeBy("me", snapshot, path, { base: admission.sent, file: mine, live: result });
@@ -81,7 +81,7 @@ function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {
   return hasChangeBy("me", snapshot, path, { base: readStoredBase(snapshot, row, base), file, live: result });
 }
 
-function judgeChange(snapshot: Snapshot, row: LedgerRow): RowOutcome {
+function judgeChange(snapshot: Snapshot, row: DiffRow): RowOutcome {
   const { path, written, mine, theirs, result } = row;
   if (written === undefined && isAddedByDeployer(snapshot, path)) return "unattributed";
   const base = findFieldBase(snapshot, path);
@@ -123,6 +123,6 @@ export function movesOnlyAddedItem({ kind, changedBy }: Hunk): boolean {
   return kind === "order" && changedBy === "unknown";
 }
 
-export function readStoredBase(snapshot: Snapshot, row: LedgerRow, { manifest }: ProvenBase): Value | undefined {
+export function readStoredBase(snapshot: Snapshot, row: DiffRow, { manifest }: ProvenBase): Value | undefined {
   return readRowValue(snapshot, getStoredManifest(snapshot, manifest), row);
 }

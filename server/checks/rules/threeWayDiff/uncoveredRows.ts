@@ -1,5 +1,5 @@
 /**
- * Reports the rows of the ledger that matter and that no rule has reported. This is what makes silence safe: a case that
+ * Reports the rows of the three-way diff that matter and that no rule has reported. This is what makes silence safe: a case that
  * no rule foresees ends in a plain statement.
  */
 
@@ -13,9 +13,13 @@ import type { RowField } from "../../../../shared/ownership/prediction/fields/ro
 import { isAddition, isScaleToZero, joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { wasNeverCommitted } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf, listLedgerRows, listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import {
+  findRowsOf,
+  listDiffRows,
+  listOmittedRows,
+} from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { isRecreatedByDeployer } from "../../../../shared/ownership/refusals/outcome.ts";
 import { describeValueChange, listLiveOnlyFields } from "../../../../shared/ownership/wording/changeText.ts";
 import type { NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
@@ -50,9 +54,9 @@ import type { RowFinding, RowStatement, Rule, RuleFinding, RuleReport } from "..
 import { isAdmissionInDoubt, isLeftToServer, mayEditRemovedItem, needsWholeFile, rateRow } from "./severity.ts";
 
 /** The rows that have a severity, and that none of the findings covers. */
-export function listUncoveredRows(snapshot: Snapshot, findings: readonly RuleFinding[]): readonly LedgerRow[] {
+export function listUncoveredRows(snapshot: Snapshot, findings: readonly RuleFinding[]): readonly DiffRow[] {
   const coveredRows = new Set(findings.flatMap((finding) => listCoveredRows(snapshot, finding)));
-  const rows = listLedgerRows(snapshot).filter((row) => !coveredRows.has(row) && rateRow(snapshot, row) !== undefined);
+  const rows = listDiffRows(snapshot).filter((row) => !coveredRows.has(row) && rateRow(snapshot, row) !== undefined);
   if (rows.length === 0) return rows;
   const silencedRows = new Set(findRowsOf(snapshot, listSilencedLeftovers(snapshot)));
   // A recreated object gets all of the file, whatever a merge would have kept.
@@ -61,7 +65,7 @@ export function listUncoveredRows(snapshot: Snapshot, findings: readonly RuleFin
 }
 
 /** A field that the server refuses needs no finding about what the apply would do to it. */
-function listCoveredRows(snapshot: Snapshot, finding: RuleFinding): readonly LedgerRow[] {
+function listCoveredRows(snapshot: Snapshot, finding: RuleFinding): readonly DiffRow[] {
   if (finding.rows !== undefined) return finding.rows;
   const isRefusal = verdictsOfFailures.includes(finding.verdict) && finding.verdict !== "failsLater";
   const paths = [...(isRefusal ? [finding.path] : []), ...(finding.involvedPaths ?? [])];
@@ -81,10 +85,7 @@ function listSilencedLeftovers(snapshot: Snapshot): readonly Leftover[] {
   return leftovers.filter((leftover) => !reported.has(leftover));
 }
 
-export function describeUncoveredRows(
-  snapshot: Snapshot,
-  rows: readonly LedgerRow[],
-): readonly RuleReport<RowFinding>[] {
+export function describeUncoveredRows(snapshot: Snapshot, rows: readonly DiffRow[]): readonly RuleReport<RowFinding>[] {
   const groups = groupBy(rows, (row) => `${chooseTopic(snapshot, row)} ${needsWholeFile(snapshot, row)}`);
   return [...groups.values()].flatMap((topicRows) => {
     const { rule, describe } = topics[chooseTopic(snapshot, topicRows[0])];
@@ -95,7 +96,7 @@ export function describeUncoveredRows(
   });
 }
 
-function chooseTopic(snapshot: Snapshot, row: LedgerRow): keyof typeof topics {
+function chooseTopic(snapshot: Snapshot, row: DiffRow): keyof typeof topics {
   const outcome = judgeRow(snapshot, row);
   if (outcome === "not-arriving") return row.written === undefined ? "stays" : "lostEdit";
   if (outcome === "differs") return row.written === undefined ? "added" : "addedToValue";

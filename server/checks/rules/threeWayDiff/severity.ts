@@ -1,4 +1,4 @@
-/** The table that says how much a row of the ledger matters. A rule may report a row as graver, and never as milder. */
+/** The table that says how much a row of the three-way diff matters. A rule may report a row as graver, and never as milder. */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
@@ -42,13 +42,13 @@ import {
 } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
 import { hasOnlyOwnChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
-import { isRowInDoubt } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
-import type { RowOutcome } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import { judgeRow, restoresRemovedValue } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf, readRowValue } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { isAddedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
+import { isRowInDoubt } from "../../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
+import type { RowOutcome } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { judgeRow, restoresRemovedValue } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { findRowsOf, readRowValue } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { type FieldValueChange, listLiveOnlyFields } from "../../../../shared/ownership/wording/changeText.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
@@ -57,7 +57,7 @@ import { categorizeField } from "../consequences/categories.ts";
 
 interface SeverityLine {
   readonly outcomes: readonly RowOutcome[];
-  readonly when?: (snapshot: Snapshot, row: LedgerRow) => boolean;
+  readonly when?: (snapshot: Snapshot, row: DiffRow) => boolean;
   /** Undefined if nobody loses anything. */
   readonly severity: Severity | undefined;
 }
@@ -93,19 +93,17 @@ const severityTable: readonly SeverityLine[] = [
 ];
 
 /** The least severity at which a row must be reported. Undefined if the plan only counts it. */
-export const rateRow: (snapshot: Snapshot, row: LedgerRow) => Severity | undefined = memoizeByHistory(
-  (snapshot, row) => {
-    const outcome = judgeRow(snapshot, row);
-    const line = severityTable.find(
-      ({ outcomes, when }) => outcomes.includes(outcome) && (when?.(snapshot, row) ?? true),
-    );
-    if (line === undefined || isRowInDoubt(snapshot, row) || isDeclaredElsewhere(snapshot, row)) return undefined;
-    return line.severity === "warning" && needsWholeFile(snapshot, row) ? "information" : line.severity;
-  },
-);
+export const rateRow: (snapshot: Snapshot, row: DiffRow) => Severity | undefined = memoizeByHistory((snapshot, row) => {
+  const outcome = judgeRow(snapshot, row);
+  const line = severityTable.find(
+    ({ outcomes, when }) => outcomes.includes(outcome) && (when?.(snapshot, row) ?? true),
+  );
+  if (line === undefined || isRowInDoubt(snapshot, row) || isDeclaredElsewhere(snapshot, row)) return undefined;
+  return line.severity === "warning" && needsWholeFile(snapshot, row) ? "information" : line.severity;
+});
 
 /** The gravest of `severity` and those of the rows. */
-export function raiseToRows(snapshot: Snapshot, severity: Severity, rows: readonly LedgerRow[]): Severity {
+export function raiseToRows(snapshot: Snapshot, severity: Severity, rows: readonly DiffRow[]): Severity {
   if (severity === "error" || severity === "warning") return severity;
   return rows.flatMap((row) => rateRow(snapshot, row) ?? []).reduce(selectGraver, severity);
 }
@@ -118,7 +116,7 @@ export function makesOnlyOwnChange(snapshot: Snapshot, field: FieldValueChange):
 }
 
 /** Whether the file omits a field that is known to be filled in on every cluster, as replicas are by an autoscaler. */
-export function isLeftToItsWriter(snapshot: Snapshot, row: LedgerRow): boolean {
+export function isLeftToItsWriter(snapshot: Snapshot, row: DiffRow): boolean {
   if (row.written !== undefined) return false;
   const holders = listOtherHolders(snapshot, row);
   if (equalPaths(row.path, replicasPath)) return isAutoscaled(snapshot, holders);
@@ -133,23 +131,23 @@ export function isLeftToItsWriter(snapshot: Snapshot, row: LedgerRow): boolean {
 const recordPaths = [fieldPath("status"), fieldPath("metadata", "annotations", revisionAnnotation)];
 
 /** Whether the file lacks a field in which the object's own controller records its progress. */
-function isControllersRecord(_snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+function isControllersRecord(_snapshot: Snapshot, { path, written }: DiffRow): boolean {
   return written === undefined && recordPaths.some((recordPath) => isAtOrBelow(path, recordPath));
 }
 
-function isAppliedRemoval(snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+function isAppliedRemoval(snapshot: Snapshot, { path, written }: DiffRow): boolean {
   return written === undefined && findRemoval(snapshot, path) === "applied";
 }
 
 /** Whether the file omits a field that the server allocates or derives, such as a cluster IP. */
-export function isLeftToServer(snapshot: Snapshot, row: LedgerRow): boolean {
+export function isLeftToServer(snapshot: Snapshot, row: DiffRow): boolean {
   if (row.written !== undefined || !isBuiltInKind(snapshot.object) || listOtherHolders(snapshot, row).length > 0)
     return false;
   return compareLiveValueWithDefault(snapshot, row.path) === "unknown";
 }
 
 /** Whether the user is about to apply the removal of a permission, a traffic rule or a Secret's key. */
-function isPendingRevocation(snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+function isPendingRevocation(snapshot: Snapshot, { path, written }: DiffRow): boolean {
   if (written !== undefined || equalPaths(path, replicasPath) || findRemoval(snapshot, path) !== "pending")
     return false;
   if (!isSecretData(snapshot, path)) return ["permissions", "traffic"].includes(categorizeField(snapshot, path));
@@ -159,7 +157,7 @@ function isPendingRevocation(snapshot: Snapshot, { path, written }: LedgerRow): 
 }
 
 /** Whether a list or map that the user has handed over still has items of the files', which the user may want gone. */
-export function leavesOwnItems(snapshot: Snapshot, row: LedgerRow): boolean {
+export function leavesOwnItems(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, theirs, isChanged } = row;
   if (!isCollection(theirs) || isChanged || !isHandedOver(snapshot, row)) return false;
   const ownLeaves = new Set(listOwnValues(snapshot, path).flatMap((value) => listLeaves(value)));
@@ -173,7 +171,7 @@ export function listOwnValues(snapshot: Snapshot, path: FieldPath): readonly Val
 }
 
 /** Whether the user has removed a field that another manager has changed, as the choice Remove does. */
-function isHandedOver(snapshot: Snapshot, row: LedgerRow): boolean {
+function isHandedOver(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, written, result = null } = row;
   if (written !== undefined || listOtherHolders(snapshot, row).length === 0) return false;
   const ownValues = listOwnValues(snapshot, path);
@@ -181,12 +179,12 @@ function isHandedOver(snapshot: Snapshot, row: LedgerRow): boolean {
   return ownValues.some((value) => value !== null) && !ownValues.some(stays);
 }
 
-function mayBeAppliedRemoval(snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+function mayBeAppliedRemoval(snapshot: Snapshot, { path, written }: DiffRow): boolean {
   return written === undefined && findRemoval(snapshot, path) === "unknown";
 }
 
 /** Whether the row's outcome holds only if the file is all that its deployer applies, and that is in doubt. */
-export function needsWholeFile(snapshot: Snapshot, row: LedgerRow): boolean {
+export function needsWholeFile(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, written, theirs, holders, isChanged } = row;
   if (!isPartialManifest(snapshot)) return false;
   const others = listOtherHolders(snapshot, row);
@@ -205,14 +203,14 @@ export function needsWholeFile(snapshot: Snapshot, row: LedgerRow): boolean {
 }
 
 /** Whether the file lacks a field that comes from the rest of a file marked as partial, or from an earlier copy. */
-export function isDeclaredElsewhere(snapshot: Snapshot, row: LedgerRow): boolean {
+export function isDeclaredElsewhere(snapshot: Snapshot, row: DiffRow): boolean {
   if (row.written !== undefined) return false;
   if (readRowValue(snapshot, mergeStringDataIntoData(snapshot.duplicates?.before ?? null), row) !== undefined)
     return true;
   return getManifestCompleteness(snapshot) === "partial" && needsWholeFile(snapshot, row);
 }
 
-function mayRemoveUnseenField(snapshot: Snapshot, row: LedgerRow): boolean {
+function mayRemoveUnseenField(snapshot: Snapshot, row: DiffRow): boolean {
   return row.written === undefined && getRowsOfRemovalsInDoubt(snapshot).has(row);
 }
 
@@ -221,12 +219,12 @@ const getRowsOfRemovalsInDoubt = memoize(
 );
 
 /** Whether the file has all changes of the live list, unless its new item is one that was removed there. */
-export function mayEditRemovedItem(snapshot: Snapshot, row: LedgerRow): boolean {
+export function mayEditRemovedItem(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, theirs, result } = row;
   return restoresRemovedValue(snapshot, row) && hasOnlyOwnChanges(snapshot, { path, live: theirs, sent: result });
 }
 
-function losesOthersValue(snapshot: Snapshot, row: LedgerRow): boolean {
+function losesOthersValue(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, theirs, written, holders } = row;
   const { live } = snapshot;
   if (isAddition(row) || live.state !== "live" || isSimulated(live)) return false;
@@ -237,7 +235,7 @@ function losesOthersValue(snapshot: Snapshot, row: LedgerRow): boolean {
   return isChosen && listOtherHolders(snapshot, row).length > 0;
 }
 
-function losesSecretValue(snapshot: Snapshot, { path, theirs, result }: LedgerRow): boolean {
+function losesSecretValue(snapshot: Snapshot, { path, theirs, result }: DiffRow): boolean {
   return (
     isSecretData(snapshot, path) &&
     !isEmptySecretValue(theirs) &&
@@ -247,7 +245,7 @@ function losesSecretValue(snapshot: Snapshot, { path, theirs, result }: LedgerRo
 }
 
 /** An addition that is no recent edit of the user's was either removed in the cluster, or never applied. */
-function mayHaveBeenRemoved(snapshot: Snapshot, row: LedgerRow): boolean {
+function mayHaveBeenRemoved(snapshot: Snapshot, row: DiffRow): boolean {
   const paths = row.theirs === undefined ? [row.path] : listAddedKeys(row);
   return !isSimulated(snapshot.live) && paths.some((path) => wasInFilesAtLastWrite(snapshot, path));
 }
@@ -256,14 +254,14 @@ function mayHaveBeenRemoved(snapshot: Snapshot, row: LedgerRow): boolean {
  * Whether the live value may come from the user's own uncommitted apply. A Secret's value never counts, since it may
  * have no other copy.
  */
-function mayUndoOwnApply(snapshot: Snapshot, row: LedgerRow): boolean {
+function mayUndoOwnApply(snapshot: Snapshot, row: DiffRow): boolean {
   const base = findFieldBase(snapshot, row.path);
   if (base.kind !== "proven" || !base.mayBeUnapplied || isSecretData(snapshot, row.path)) return false;
   return listOtherHolders(snapshot, row).length === 0 && replacesUncommittedValue(snapshot, row);
 }
 
 /** The user's own apply of an uncommitted edit looks the same as a colleague's apply under the same name. */
-function replacesUncommittedValue(snapshot: Snapshot, row: LedgerRow): boolean {
+function replacesUncommittedValue(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, theirs = null, written, holders } = row;
   if (row.admission?.recurs) return false;
   if (isAddition(row) || !holders.some((holder) => isEntryOfApplier(snapshot, holder))) return false;
@@ -280,7 +278,7 @@ function replacesUncommittedValue(snapshot: Snapshot, row: LedgerRow): boolean {
  * Whether the apply leaves what a person may have added, and readers of the file do not see. A whole field that was
  * added with a known hand tool is a leftover, which `edited-by-hand` judges.
  */
-function mayKeepManualAddition(snapshot: Snapshot, row: LedgerRow): boolean {
+function mayKeepManualAddition(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, written, mine, theirs } = row;
   const holders = listOtherHolders(snapshot, row);
   const mayBePerson = (holder: ManagedFieldsEntry): boolean => {
@@ -298,6 +296,6 @@ function mayKeepManualAddition(snapshot: Snapshot, row: LedgerRow): boolean {
 }
 
 /** Whether the apply sends the same value as the last one, and it is not known why the cluster has another. */
-export function isAdmissionInDoubt(snapshot: Snapshot, { admission, isChanged }: LedgerRow): boolean {
+export function isAdmissionInDoubt(snapshot: Snapshot, { admission, isChanged }: DiffRow): boolean {
   return isChanged && admission !== undefined && mayDifferByAdmission(snapshot, admission.path);
 }

@@ -1,5 +1,5 @@
 /**
- * The ledger of one object. It has a row for each field in which the file (mine), the live object (theirs) and the
+ * The three-way diff of one object. It has a row for each field in which the file (mine), the live object (theirs) and the
  * result of the apply do not all agree. `outcome.ts` compares a row with its base.
  *
  * Invariant: whether a field has a row, and what its outcome is, never depends on a manager's name or role.
@@ -45,7 +45,7 @@ import {
 } from "./storedForm.ts";
 
 /** A scalar, an atomic list or map, or an item of a set. Its values are in stored form, and undefined where absent. */
-export interface LedgerRow {
+export interface DiffRow {
   readonly path: FieldPath;
   /** Which item is meant, if a list has several with the key at the end of `path`. */
   readonly ordinal: number;
@@ -67,11 +67,11 @@ export interface LedgerRow {
   readonly admission: AdmissionChange | undefined;
 }
 
-type Sides = Pick<LedgerRow, "mine" | "theirs" | "result">;
-type Difference = Sides & Pick<LedgerRow, "path" | "ordinal">;
+type Sides = Pick<DiffRow, "mine" | "theirs" | "result">;
+type Difference = Sides & Pick<DiffRow, "path" | "ordinal">;
 
 /** The rows in the order of a field set. Empty if the live object or the applier is not known. Memoized. */
-export const listLedgerRows: (snapshot: Snapshot) => readonly LedgerRow[] = memoize((snapshot) => {
+export const listDiffRows: (snapshot: Snapshot) => readonly DiffRow[] = memoize((snapshot) => {
   const { applier, live, kind, object } = snapshot;
   if (!applier.decided || live.state !== "live" || live.stale !== undefined) return [];
   const liveObject = live.live.object;
@@ -109,7 +109,7 @@ export const predictStoredResult: (snapshot: Snapshot) => Value = memoize((snaps
  * Whether a field that neither the file nor the cluster has is a default that follows from a changed sibling, as those
  * of a Service do from its type. One that the live object should have already is unknown to this server's version.
  */
-function isNewDefault(snapshot: Snapshot, theirs: Value, { path, result }: LedgerRow): boolean {
+function isNewDefault(snapshot: Snapshot, theirs: Value, { path, result }: DiffRow): boolean {
   if (result === undefined || isGoZeroValue(result) || isAddedByDeployer(snapshot, path)) return false;
   const { object, kind } = snapshot;
   const outermostPath = path.slice(0, findExistingPathPrefix(theirs, path, kind.type).length + 1);
@@ -156,7 +156,7 @@ function collectDifferences(
       );
 }
 
-interface Child extends Sides, Pick<LedgerRow, "ordinal"> {
+interface Child extends Sides, Pick<DiffRow, "ordinal"> {
   readonly element: PathElement;
 }
 
@@ -196,7 +196,7 @@ function toRow(
   live: LiveObject,
   difference: Difference,
   conflict: FieldConflict | undefined,
-): LedgerRow {
+): DiffRow {
   const { path, ordinal, theirs, result } = difference;
   const written = readRowValue(snapshot, getWrittenObject(snapshot.object), difference);
   const mine = isAddedByDeployer(snapshot, path) ? result : difference.mine;
@@ -225,7 +225,7 @@ export function getWrittenObject({ value }: Snapshot["object"]): Value {
 export function readRowValue(
   { kind }: Snapshot,
   object: Value,
-  { path, ordinal }: Pick<LedgerRow, "path" | "ordinal">,
+  { path, ordinal }: Pick<DiffRow, "path" | "ordinal">,
 ): Value | undefined {
   const element = path.at(-1);
   if (ordinal === 0 || element === undefined) return valueAtPath(object, path, kind.type) ?? undefined;
@@ -233,7 +233,7 @@ export function readRowValue(
   return listItemsWithKey(valueAtPath(object, listPath, kind.type), element, typeAtPath(kind.type, listPath))[ordinal];
 }
 
-function sortByPath(rows: readonly LedgerRow[]): readonly LedgerRow[] {
+function sortByPath(rows: readonly DiffRow[]): readonly DiffRow[] {
   if (rows.length < 2) return rows;
   const rowsByPath = groupBy(rows, ({ path }) => identifyPath(path));
   const paths = iteratePaths(fieldSetFromPaths(rows.map(({ path }) => path)));
@@ -241,7 +241,7 @@ function sortByPath(rows: readonly LedgerRow[]): readonly LedgerRow[] {
 }
 
 const indexRowsByAncestor = memoize((snapshot: Snapshot) =>
-  groupByEachKey(listLedgerRows(snapshot), ({ path }) => {
+  groupByEachKey(listDiffRows(snapshot), ({ path }) => {
     const ids: string[] = [];
     for (const element of path) ids.push(appendToPathId(ids.at(-1) ?? "", element));
     return ids;
@@ -249,9 +249,9 @@ const indexRowsByAncestor = memoize((snapshot: Snapshot) =>
 );
 
 /** The rows at or below these fields, or the row of the atomic value that a field is part of. */
-export function findRowsOf(snapshot: Snapshot, fields: readonly { readonly path: FieldPath }[]): readonly LedgerRow[] {
+export function findRowsOf(snapshot: Snapshot, fields: readonly { readonly path: FieldPath }[]): readonly DiffRow[] {
   if (fields.length === 0) return [];
-  const rows = listLedgerRows(snapshot);
+  const rows = listDiffRows(snapshot);
   return fields.flatMap(({ path }) => {
     const ownedPath = findAtomicAncestor(snapshot.kind.type, path) ?? path;
     if (rows.length > maxScannedRows) return indexRowsByAncestor(snapshot).get(identifyPath(ownedPath)) ?? [];
@@ -263,6 +263,6 @@ export function findRowsOf(snapshot: Snapshot, fields: readonly { readonly path:
 const maxScannedRows = 16;
 
 /** The rows of the live fields that the file lacks. Memoized. */
-export const listOmittedRows: (snapshot: Snapshot) => readonly LedgerRow[] = memoize((snapshot) =>
-  listLedgerRows(snapshot).filter(({ written, theirs }) => written === undefined && theirs !== undefined),
+export const listOmittedRows: (snapshot: Snapshot) => readonly DiffRow[] = memoize((snapshot) =>
+  listDiffRows(snapshot).filter(({ written, theirs }) => written === undefined && theirs !== undefined),
 );

@@ -10,7 +10,7 @@ import {
   type RemovedField,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { joinRows, type RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";

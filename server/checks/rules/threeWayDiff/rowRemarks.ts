@@ -15,10 +15,10 @@ import {
 } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { isNewerThanLastApply } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { readEntryTime } from "../../../../shared/ownership/prediction/history/lastWrite.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { admissionDoubt } from "../../../../shared/ownership/wording/admissionText.ts";
 import { compareCollections } from "../../../../shared/ownership/wording/changeText.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
@@ -40,7 +40,7 @@ export function addRowRemarks(
 }
 
 /** Names the user's items that stay in a removed list or map, since another manager owns it as a whole. */
-function describeOwnItems(snapshot: Snapshot, rows: readonly LedgerRow[]): string[] {
+function describeOwnItems(snapshot: Snapshot, rows: readonly DiffRow[]): string[] {
   const keptRows = rows.filter((row) => leavesOwnItems(snapshot, row));
   if (keptRows.length === 0) return [];
   const names = keptRows.flatMap(({ path, theirs }) =>
@@ -55,7 +55,7 @@ function describeOwnItems(snapshot: Snapshot, rows: readonly LedgerRow[]): strin
 }
 
 /** Names the holders that have applied their own version of the manifest since this deployer last did. */
-function describeSecondDeployers(snapshot: Snapshot, rows: readonly LedgerRow[]): string[] {
+function describeSecondDeployers(snapshot: Snapshot, rows: readonly DiffRow[]): string[] {
   return [...new Set(rows.flatMap((row) => listOtherHolders(snapshot, row)))].flatMap((entry) => {
     const time = isSecondDeployer(snapshot, entry) ? readEntryTime(entry) : undefined;
     if (time === undefined) return [];
@@ -71,7 +71,7 @@ export function isSecondDeployer(snapshot: Snapshot, entry: ManagedFieldsEntry):
 }
 
 /** Whether undoing `kubectl rollout restart` is the only reason why the apply restarts the pods. */
-function restartsPodsAgain(snapshot: Snapshot, row: LedgerRow): boolean {
+function restartsPodsAgain(snapshot: Snapshot, row: DiffRow): boolean {
   if (!row.isChanged || !equalPaths(row.path, restartAnnotationPath)) return false;
   const templateRows = findRowsOf(snapshot, [{ path: podTemplatePath }]);
   return (

@@ -3,10 +3,10 @@
 import { assert, describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { listDraftsOfRules } from "../../../../server/checks/rules/check.ts";
-import { listPlanRows } from "../../../../server/checks/rules/ledger/planRows.ts";
+import { listPlanRows } from "../../../../server/checks/rules/threeWayDiff/planRows.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { historyOf, shallowHistoryOf } from "../../../support/commitHistory.ts";
-import { check, read, record, settings, summarize, withCommits } from "./ledgerFixtures.ts";
+import { check, read, record, settings, summarize, withCommits } from "./threeWayDiffFixtures.ts";
 
 describe("a change that the apply undoes", () => {
   const changed = (owner: string, options = "") =>

@@ -1,4 +1,4 @@
-/** Judges advice by the ledgers before and after it. A finding with rows can carry no other advice. */
+/** Judges advice by the three-way diffs before and after it. A finding with rows can carry no other advice. */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -9,17 +9,17 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isMetadataAddedByManager } from "../../../../shared/ownership/owners/deployers.ts";
 import { findDeprecatedAlias } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findFieldBase, isSameValue, wasInFiles } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import {
-  findRowsOf,
-  listLedgerRows,
-  predictStoredResult,
-  readRowValue,
-} from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { isSameStoredValue } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { isAddedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import {
+  findRowsOf,
+  listDiffRows,
+  predictStoredResult,
+  readRowValue,
+} from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { isSameStoredValue } from "../../../../shared/ownership/prediction/threeWayDiff/storedForm.ts";
 import { listRefusedFields } from "../../../../shared/ownership/refusals/outcome.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 
@@ -67,7 +67,7 @@ export function unsettlesOtherRow(
 /** Memoized, since the fields of a joint trial share both snapshots. */
 const getUnsettledRowFinder = memoize((before: Snapshot) =>
   memoize((after: Snapshot) =>
-    listLedgerRows(after).filter((row) => {
+    listDiffRows(after).filter((row) => {
       const plainValue = readRowValue(before, predictStoredResult(before), row);
       if (isSameStoredValue(before, row.path, plainValue, row.result)) return false;
       // Deleting what the user has removed from the file completes their edit.
@@ -78,7 +78,7 @@ const getUnsettledRowFinder = memoize((before: Snapshot) =>
 );
 
 /** Whether a live value was in no known version of the user's files, and was not filled in by the server or a tool. */
-export function isForeignValue(snapshot: Snapshot, { path, theirs, written }: LedgerRow): boolean {
+export function isForeignValue(snapshot: Snapshot, { path, theirs, written }: DiffRow): boolean {
   const { live } = snapshot;
   if (theirs === undefined || live.state !== "live" || wasSentEmpty(snapshot, path)) return false;
   if (compareLiveValueWithDefault(snapshot, path) === "default" && findDeprecatedAlias(snapshot, path) === undefined)

@@ -4,7 +4,7 @@
  * specific rules, so that a case which no rule foresees is still reported. No field has two findings, in `check` or in
  * the language server. The plan's rows are those of the real apply.
  *
- * `PROPERTY_SEED` selects other histories, and `LEDGER_CASES` sets their number.
+ * `PROPERTY_SEED` selects other histories, and `DIFF_CASES` sets their number.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -14,17 +14,17 @@ import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { memoize } from "../../shared/util/collections.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import { randomFrom } from "../world/disturbances.ts";
-import { createUndeclaredDeployer, type Deployer, deployers } from "./ledger/deployers.ts";
-import type { FindingSummary } from "./ledger/findings.ts";
-import { type History, type HistoryCase, playHistory } from "./ledger/history.ts";
-import { listRepeatedFields, listSurprises, listViolations, listWrongRows } from "./ledger/oracle.ts";
-import { drawManagerName } from "./ledger/writes.ts";
 import { define } from "./play.ts";
 import { startServer, type TestServer } from "./server.ts";
+import { createUndeclaredDeployer, type Deployer, deployers } from "./threeWayDiff/deployers.ts";
+import type { FindingSummary } from "./threeWayDiff/findings.ts";
+import { type History, type HistoryCase, playHistory } from "./threeWayDiff/history.ts";
+import { listRepeatedFields, listSurprises, listViolations, listWrongRows } from "./threeWayDiff/oracle.ts";
+import { drawManagerName } from "./threeWayDiff/writes.ts";
 
 const seed = Number(process.env.PROPERTY_SEED ?? 1);
-const count = Number(process.env.LEDGER_CASES ?? 60);
-const dataFolder = path.join(import.meta.dirname, "ledger/data");
+const count = Number(process.env.DIFF_CASES ?? 60);
+const dataFolder = path.join(import.meta.dirname, "threeWayDiff/data");
 const readData = (name: string): string => readFileSync(path.join(dataFolder, name), "utf8");
 // As the deployers read it: in YAML 1.1, `0644` is octal.
 const readManifest = (name: string): HistoryCase["manifest"] => parse(readData(name), { version: "1.1" });

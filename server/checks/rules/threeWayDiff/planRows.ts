@@ -1,4 +1,4 @@
-/** Reduces an object's ledger to the rows that a plan shows, which outlive the snapshot. */
+/** Reduces an object's three-way diff to the rows that a plan shows, which outlive the snapshot. */
 
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, listAt, type Value } from "../../../../shared/fieldpath/value.ts";
@@ -12,15 +12,18 @@ import {
   splitDifference,
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
-import { dependsOnUnknownValue, isLeftToLaterCopy } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
-import { judgeRow, readStoredBase } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import {
-  type LedgerRow,
-  listLedgerRows,
-  predictStoredResult,
-} from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
+import {
+  dependsOnUnknownValue,
+  isLeftToLaterCopy,
+} from "../../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
+import { judgeRow, readStoredBase } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import {
+  type DiffRow,
+  listDiffRows,
+  predictStoredResult,
+} from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { getsNewValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { describeNestedNotation } from "../../../../shared/ownership/wording/changeText.ts";
 import { containerListNames, findContainerIndex } from "../../../../shared/ownership/wording/fieldNames.ts";
@@ -62,7 +65,7 @@ export interface PlanRow extends DifferingField {
 export function listPlanRows(snapshot: Snapshot): readonly PlanRow[] | undefined {
   const liveObject = getUpToDateLiveObject(snapshot.live);
   if (liveObject === undefined || predictObjectAfterApply(snapshot) === undefined) return undefined;
-  const rowsByEffect = groupBy(listLedgerRows(snapshot), (row) => findEffect(snapshot, row));
+  const rowsByEffect = groupBy(listDiffRows(snapshot), (row) => findEffect(snapshot, row));
   const rows = [...rowsByEffect].flatMap(([effect, group]) =>
     effect === undefined ? [] : joinRows(snapshot, group).flatMap((field) => toPlanRows(snapshot, field, effect)),
   );
@@ -75,7 +78,7 @@ export function listPlanRows(snapshot: Snapshot): readonly PlanRow[] | undefined
   }));
 }
 
-/** The rows of an object that has no ledger, such as one of which only two renderings are known. */
+/** The rows of an object that has no three-way diff, such as one of which only two renderings are known. */
 export function listRowsBetween(before: Value, after: Value, type: SchemaType): readonly PlanRow[] {
   const differences = splitDifference({ path: [], before, after }, type, () => true);
   return Array.from(differences, (difference) => ({
@@ -112,7 +115,7 @@ export function isContestedRow({ effect }: Pick<PlanRow, "effect">): boolean {
   return effect === "conflicts" || effect === "undoes" || effect === "overwrites";
 }
 
-function findEffect(snapshot: Snapshot, row: LedgerRow): RowEffect | undefined {
+function findEffect(snapshot: Snapshot, row: DiffRow): RowEffect | undefined {
   if (row.conflict !== undefined && findConflict(snapshot, row.path) !== undefined) return "conflicts";
   if (isLeftToLaterCopy(snapshot, row) || isDeclaredElsewhere(snapshot, row)) return undefined;
   const severity = rateRow(snapshot, row);
@@ -156,7 +159,7 @@ function toPlanRows(
 }
 
 /** The stored result may have the live spelling, so a row of equal values shows that of the file. */
-function describeContest(snapshot: Snapshot, row: LedgerRow): Partial<PlanRow> {
+function describeContest(snapshot: Snapshot, row: DiffRow): Partial<PlanRow> {
   const base = findLastApplied(snapshot, row);
   const { path, theirs = null, written = null } = row;
   if (!differsOnlyInNotation(snapshot, { path, live: row.theirs, sent: row.written })) return { base };
@@ -166,7 +169,7 @@ function describeContest(snapshot: Snapshot, row: LedgerRow): Partial<PlanRow> {
   return { before: undefined, after: undefined, isSameValue: true, summary: `${notation}; force changes no value` };
 }
 
-function findLastApplied(snapshot: Snapshot, row: LedgerRow): Value | undefined {
+function findLastApplied(snapshot: Snapshot, row: DiffRow): Value | undefined {
   const base = findFieldBase(snapshot, row.path);
   return base.kind === "proven" ? readStoredBase(snapshot, row, base) : undefined;
 }
