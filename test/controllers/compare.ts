@@ -1,7 +1,7 @@
 /** Compares our plan of a commit with what the real tool did. */
 
-import { isDeferred, isUncertain } from "../../server/applyUnit/plan/fate.ts";
 import { willUnitFail } from "../../server/applyUnit/plan/summary.ts";
+import { isDeferred, isUncertain } from "../../server/applyUnit/plan/timing.ts";
 import type { Plan } from "../../server/applyUnit/types/plan.ts";
 import type { PlannedObject } from "../../server/applyUnit/types/plannedObject.ts";
 import { exitCodes } from "../../server/cli/model.ts";

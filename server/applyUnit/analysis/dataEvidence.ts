@@ -5,7 +5,7 @@
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { dependsOnOwnedClaims, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import type { DataFate, DeletedClaim } from "../../../shared/ownership/model/data.ts";
+import type { DataImpact, DeletedClaim } from "../../../shared/ownership/model/data.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
@@ -34,7 +34,7 @@ export interface JudgedRemovals {
 
 const claimKind = "PersistentVolumeClaim";
 
-/** Sets each removal's `dataFate`, which says whether the deletion loses data. */
+/** Sets each removal's `dataImpact`, which says whether the deletion loses data. */
 export function judgeRemovals(
   sources: SessionSources,
   scope: DataScope,
@@ -68,9 +68,9 @@ export function judgeRemovals(
     const type = dependsOnOwnedClaims(live)
       ? sources.kinds.getKindInfo(target, key.apiVersion, key.kind).type
       : undefined;
-    const dataFate = judgeDeletion(live, { dataKinds, type, claims });
-    if (claims === undefined && restsOnMissingEvidence(dataFate)) unresolvedNames.push(formatObjectKey(key));
-    return { ...removal, dataFate };
+    const dataImpact = judgeDeletion(live, { dataKinds, type, claims });
+    if (claims === undefined && restsOnMissingEvidence(dataImpact)) unresolvedNames.push(formatObjectKey(key));
+    return { ...removal, dataImpact };
   }
 
   const objects = removals.map(judge);
@@ -94,8 +94,8 @@ export function listDeletingVolumes({ objects }: Rendering): readonly string[] {
     .flatMap(({ value }) => stringAt(value, "metadata", "name") ?? []);
 }
 
-function restsOnMissingEvidence(fate: DataFate): boolean {
-  return fate.kind === "none" && !fate.isCertain;
+function restsOnMissingEvidence(impact: DataImpact): boolean {
+  return impact.kind === "none" && !impact.isCertain;
 }
 
 /** Lists the claims of the namespaces in which a deleted custom resource may own some. */

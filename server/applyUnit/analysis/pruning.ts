@@ -357,7 +357,7 @@ export function mergeCascadedRemovals(
     isRehashed === true && leftover === undefined;
   // A deletion that the project config exempts from data loss keeps its finding, so that the exemption is visible.
   const isReported = (removal: RemovedObject): boolean =>
-    deletionLosesData(removal) || removal.dataFate?.kind === "exempt";
+    deletionLosesData(removal) || removal.dataImpact?.kind === "exempt";
   return {
     objects: [...direct.filter((removal) => !isExpected(removal)), ...cascaded.filter(isReported)],
     expected: [...cascaded.filter((removal) => !isReported(removal)), ...direct.filter(isExpected)],

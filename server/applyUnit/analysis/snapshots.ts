@@ -449,8 +449,8 @@ function resolveDeployerFields(
         possiblePolicies: applier.possible.map((possibleApplier) => resolveApplyPolicy(possibleApplier, request)),
       }),
     ...(replaces !== undefined && {
-      replaces: replaces.flatMap(({ live, dataFate }) =>
-        resolvePrunedObjects(config, [live], { successor }).map((pruned) => ({ ...pruned, dataFate })),
+      replaces: replaces.flatMap(({ live, dataImpact }) =>
+        resolvePrunedObjects(config, [live], { successor }).map((pruned) => ({ ...pruned, dataImpact })),
       ),
     }),
     ...(namespaceProblem !== undefined && !createsNamespace && { namespaceProblem }),

@@ -12,7 +12,6 @@ import type { PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import type { LiveStatus, PlannedObject } from "../types/plannedObject.ts";
 import { type DataLoss, findDataLoss } from "./dataLoss.ts";
-import { isDeferred } from "./fate.ts";
 import { selectUncountedFiles } from "./openChanges.ts";
 import { isAboutField, listRows } from "./rows.ts";
 import {
@@ -24,6 +23,7 @@ import {
   summarize,
   willUnitFail,
 } from "./summary.ts";
+import { isDeferred } from "./timing.ts";
 
 /** The answer to "does my apply work?", the worst first. */
 export type ApplyResult =

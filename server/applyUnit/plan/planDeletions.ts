@@ -76,7 +76,7 @@ export function planRemovedObjects(
     return {
       object: key,
       action: isKept ? "unchanged" : "delete",
-      ...(!isKept && removal.race !== undefined && { fate: { when: "maybe", cause: "race" } }),
+      ...(!isKept && removal.race !== undefined && { timing: { when: "maybe", cause: "race" } }),
       removal: {
         owner: removal.owner,
         sparedBy: removal.sparedBy,

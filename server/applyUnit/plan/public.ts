@@ -8,7 +8,6 @@ export {
   getSubject,
   losesData,
 } from "./dataLoss.ts";
-export { isCertainFailure, isDeferred, isUncertain, markUnknown } from "./fate.ts";
 export { foldProblems } from "./foldProblems.ts";
 export { assemblePlan } from "./fragment.ts";
 export { createFindingAt, createObjectFinding, markRefused, withFinding } from "./linkedObjects.ts";
@@ -50,6 +49,7 @@ export {
   willUnitFail,
 } from "./summary.ts";
 export { createSyntaxFinding, locateSyntaxError } from "./syntaxErrors.ts";
+export { isCertainFailure, isDeferred, isUncertain, markUnknown } from "./timing.ts";
 export { toPlan } from "./toPlan.ts";
 export { describeUnansweredList } from "./unansweredList.ts";
 export { formatUnitCounts } from "./unitCounts.ts";

@@ -1,5 +1,5 @@
 /**
- * Simulates the deployer's run of one predicted unit (`Deployer.run`), and records each object's fate. The prediction
+ * Simulates the deployer's run of one predicted unit (`Deployer.run`), and records each object's timing. The prediction
  * is not modified, so the simulation of a commit can run the same unit again.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -21,8 +21,8 @@ import { createUnitFinding } from "../builds/unitFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { PredictedUnit, RuleSettings } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
-import { isUncertain, withFate } from "./fate.ts";
 import { willUnitFail } from "./summary.ts";
+import { isUncertain, withTiming } from "./timing.ts";
 
 /**
  * The reason why a unit cannot start, when the cause is another unit of the same commit. `settings` are the rule
@@ -117,7 +117,7 @@ function runFailedBuild(unit: PredictedUnit): PredictedUnit {
   if (!willUnitFail(unit) && !hasSyntaxError) return unit;
   const { decision } =
     findDeployer({ controller })?.run?.({ controller }, { ...describeUnit(unit, new Map()), failsToBuild: true }) ?? {};
-  const objects = unit.objects.map((object) => withFate(object, stopByFailure(toStep(object))));
+  const objects = unit.objects.map((object) => withTiming(object, stopByFailure(toStep(object))));
   return decision === undefined ? unit : { ...unit, decision, objects };
 }
 
@@ -159,7 +159,7 @@ function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiv
   };
 }
 
-/** Returns the unit's objects with their fates, and the findings of the run. */
+/** Returns the unit's objects with their timings, and the findings of the run. */
 function recordRun(
   unit: PredictedUnit,
   steps: Steps,
@@ -170,7 +170,7 @@ function recordRun(
     unit.objects.filter(({ removal }) => removal).map((object) => [getObjectId(object.object), object]),
   );
   /**
-   * Finds the apply step that decides an object's fate. An object that is deleted by cascade has no step of its own, so
+   * Finds the apply step that decides an object's timing. An object that is deleted by cascade has no step of its own, so
    * it uses the step of the removed object that deployed it.
    */
   function findDecidingStep(object: PlannedObject): ApplyStep | undefined {
@@ -181,13 +181,13 @@ function recordRun(
   }
   const objects = unit.objects.map((object) => {
     const step = findDecidingStep(object);
-    const fate = step
-      ? run.getFate(step)
+    const timing = step
+      ? run.getTiming(step)
       : run.decision?.action === "sync"
         ? ({ when: "now", cause: "sync" } as const)
         : undefined;
     const isNewHook = step?.role === "hook" && run.hookActions !== undefined;
-    return withFate(isNewHook ? toHook(object, run.hookActions?.get(step), fate?.when === "now") : object, fate);
+    return withTiming(isNewHook ? toHook(object, run.hookActions?.get(step), timing?.when === "now") : object, timing);
   });
   const objectsByStep = new Map([...steps].map(([object, step]) => [step, object]));
   const findings = (run.findings ?? []).flatMap(({ step, ...draft }) => {

@@ -8,7 +8,7 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { PlanFinding, UnitFinding } from "../types/findings.ts";
 import type { Gap, Plan } from "../types/plan.ts";
 import type { ApplyExtent, ObjectOutcome, PlanAction, PlannedObject } from "../types/plannedObject.ts";
-import { isDeferred } from "./fate.ts";
+import { isDeferred } from "./timing.ts";
 
 export type ActionCounts = Readonly<Record<PlanAction, number>>;
 

@@ -23,14 +23,14 @@ import type { PlannedObject } from "../types/plannedObject.ts";
 export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }: PredictedUnit): Plan {
   const openConflict = findOpenConflict(run.objects);
   function toPlannedObject(object: PlannedObject): PlannedObject {
-    if (object.findings.length === 0 && object.fate === undefined) return object;
+    if (object.findings.length === 0 && object.timing === undefined) return object;
     const findings = object.findings.flatMap(
       (finding) =>
         wordFinding(object, withSafeAdvice(finding, forceDamage, openConflict), deployment?.settings.levels) ?? [],
     );
     const isWaived =
       object.action === "fail" &&
-      object.fate?.cause === "suspended" &&
+      object.timing?.cause === "suspended" &&
       findings.every(({ severity }) => severity !== "error");
     return { ...object, findings, ...(isWaived && { isFailureWaived: true }) };
   }
@@ -78,7 +78,7 @@ export function withSafeAdvice<F extends Finding>(
   });
 }
 
-/** Rewords a finding for its object's fate, such as a deferred apply. Undefined if the fate makes it irrelevant. */
+/** Rewords a finding for its object's timing, such as a deferred apply. Undefined if the timing makes it irrelevant. */
 export function wordFinding<F extends Finding>(
   object: PlannedObject,
   finding: F,
@@ -91,7 +91,7 @@ export function wordFinding<F extends Finding>(
   // keeping the object, which would leave the collision in place. The finding about the collision already mentions the
   // deletion.
   if ((handover?.role === "renamed" || object.collides) && finding.code === removesObject.code) return undefined;
-  const worded = wordByFate(object, finding, levels);
+  const worded = wordByTiming(object, finding, levels);
   if (worded === undefined || handover?.role !== "leaves") return worded;
   const { unit, isRecreated } = handover;
   return addToDetail(
@@ -100,18 +100,18 @@ export function wordFinding<F extends Finding>(
   );
 }
 
-function wordByFate<F extends Finding>(
-  { fate, hook, action, comparison }: PlannedObject,
+function wordByTiming<F extends Finding>(
+  { timing, hook, action, comparison }: PlannedObject,
   finding: F,
   levels: RuleSettings["levels"],
 ): F | undefined {
-  if (fate === undefined) return finding;
+  if (timing === undefined) return finding;
   // Drop the informational findings of an Argo CD hook. A hook is checked like a new object, so notes about a first
   // apply would return at every sync.
-  const isOfSync = ["sync", "in-sync", "sync-stopped"].includes(fate.cause);
+  const isOfSync = ["sync", "in-sync", "sync-stopped"].includes(timing.cause);
   const isMereNote = finding.severity === "information" && !finding.accountsForRow;
   if (isOfSync && hook !== undefined && action !== "create" && isMereNote) return undefined;
-  switch (fate.cause) {
+  switch (timing.cause) {
     case "sync":
       return finding.code === ignoredEdit.code ? undefined : finding;
     case "in-sync":
@@ -123,7 +123,7 @@ function wordByFate<F extends Finding>(
         ? defer({ ...finding, severity: finding.code in levels ? finding.severity : "information" })
         : undefined;
     case "sync-stopped":
-      return fate.when === "later" ? deferAsWarning(finding) : finding;
+      return timing.when === "later" ? deferAsWarning(finding) : finding;
     case "not-started":
     case "unreleased":
     case "failure":
@@ -134,19 +134,19 @@ function wordByFate<F extends Finding>(
     case "unpackaged":
       return deferAsWarning(finding);
     case "race":
-      if (fate.condition === undefined || (finding.verdict !== "losesData" && finding.verdict !== "changes"))
+      if (timing.condition === undefined || (finding.verdict !== "losesData" && finding.verdict !== "changes"))
         return finding;
       return addToDetail(
         finding.verdict === "losesData"
           ? { ...finding, verdict: "mayLoseData", dataLoss: true }
           : { ...finding, verdict: "possiblyChanges" },
-        fate.condition,
+        timing.condition,
       );
     case "fails-while-live":
       if (finding.severity !== "error") return finding;
       return addToDetail(
         { ...finding, verdict: "possiblyFails", severity: "warning" },
-        `That ends once ${fate.by} has deleted the old object`,
+        `That ends once ${timing.by} has deleted the old object`,
       );
   }
 }

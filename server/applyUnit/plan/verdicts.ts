@@ -7,8 +7,8 @@ import type { Plan } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import { type ApplyVerdict, countOtherErrors, getVerdict } from "./applyVerdict.ts";
 import { isCertainLoss } from "./dataLoss.ts";
-import { isDeferred, isUncertain } from "./fate.ts";
 import { actionLabels, formatActionCounts, listFindings, rankByUrgency } from "./summary.ts";
+import { isDeferred, isUncertain } from "./timing.ts";
 
 /** States a verdict in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
 export function describeSummary({ outcome, counts, extent, otherErrorCount }: ApplyVerdict): string {

@@ -107,7 +107,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
             ownedObjects,
             await files.index.getRepository(file),
             liveSource && getUpToDateLiveObject(live.answer(target, generatorKey)),
-            planned.fate?.cause === "sync",
+            planned.timing?.cause === "sync",
           );
       const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> =>
         Promise.all(keys.map((key) => live.fetch(target, key)));

@@ -115,7 +115,7 @@ interface PlannedChart {
 /**
  * A unit's plan before `toPlan` has reworded its findings. The findings are still as predicted, whether or not the
  * deployer goes on to apply their objects. Running the unit, alone or as part of a commit, records what happens to each
- * object as its `fate`.
+ * object as its `timing`.
  */
 export interface PredictedUnit extends Plan {
   /** What forcing the unit's apply would destroy, even if the finding about that is ignored later. */

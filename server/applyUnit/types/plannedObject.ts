@@ -19,7 +19,12 @@ import type { DryRunVerification } from "../../../shared/ownership/prediction/ve
 import type { FinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { PlanRow, ReleaseAdopter } from "../../checks/rules/public.ts";
-import type { ComparisonFacts, Fate, NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
+import type {
+  ApplyTiming,
+  ComparisonFacts,
+  NotCheckedReason,
+  SourceLocation,
+} from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { ObjectFinding, PlanFinding } from "./findings.ts";
 
@@ -31,7 +36,7 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly object: ObjectKey;
   readonly action: PlanAction;
   /** When the action happens, and why. Absent if it simply happens now. */
-  readonly fate?: Fate | undefined;
+  readonly timing?: ApplyTiming | undefined;
   readonly handover?: Handover;
   /** Set for an object and its predecessor that both claim something exclusive, such as a node port. */
   readonly collides?: true;

@@ -174,7 +174,7 @@ export async function createCauseFinder(
     // A race between a unit's files and its values or variables is reported at the unit's declaration. The change may
     // not touch that file, so move the finding to the edited value.
     const isRace =
-      planned?.fate?.cause === "race" && isAt(finding, run.unit.declaredAt.file, run.unit.declaredAt.range);
+      planned?.timing?.cause === "race" && isAt(finding, run.unit.declaredAt.file, run.unit.declaredAt.range);
     const inputCause = isRace && !planned.removal ? toCause(findInputEdit()) : undefined;
     if (inputCause !== undefined) return inputCause;
     const isOnEdit = edits.some(({ file, range, keys, before, documentRange }) =>

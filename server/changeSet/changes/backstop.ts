@@ -227,12 +227,12 @@ function showHook(
   if (before !== undefined && isStoredAlike(before, after)) return context.isSimulated ? settleHook(planned) : planned;
   if (planned.hook?.isCounted || planned.action === "notChecked")
     return withRenderedDiff(planned, before, after, context);
-  const waits = startsNothing(decision) && planned.fate?.when !== "later";
+  const waits = startsNothing(decision) && planned.timing?.when !== "later";
   const counted: PlannedObject = {
     ...planned,
     action: planned.action === "replace" ? "replace" : before === undefined ? "create" : "update",
     ...(planned.hook && { hook: { isCounted: true } }),
-    ...(waits && { fate: { when: "later", cause: "in-sync" } }),
+    ...(waits && { timing: { when: "later", cause: "in-sync" } }),
   };
   return withRenderedDiff(counted, before, after, context);
 }

@@ -5,7 +5,7 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import { combineDataKinds, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import type { DataFate } from "../../../shared/ownership/model/data.ts";
+import type { DataImpact } from "../../../shared/ownership/model/data.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { listFindings, losesData } from "../../applyUnit/plan/public.ts";
 import type { Plan } from "../../applyUnit/types/public.ts";
@@ -44,7 +44,7 @@ export function judgeDataInChange(
   { head, base, revision }: Sides,
   object: Value,
   paths: readonly (string | undefined)[],
-): DataFate {
+): DataImpact {
   const headPaths = paths.flatMap((file) => (file === undefined ? [] : toWorkingTreePath(revision, file)));
   const basePaths = headPaths.map((file) => toMountPath(revision, file));
   const dataKinds = combineDataKinds(readDataKinds(base, basePaths), readDataKinds(head, headPaths));

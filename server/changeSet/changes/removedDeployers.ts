@@ -9,7 +9,7 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { isDataLoss, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
-import type { DataFate } from "../../../shared/ownership/model/data.ts";
+import type { DataImpact } from "../../../shared/ownership/model/data.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { ChangedFile } from "../../applyUnit/types/public.ts";
 import { deletionLosesData } from "../../checks/rules/public.ts";
@@ -68,7 +68,7 @@ interface Cascade {
 }
 
 /** `paths` are the base's files whose project config applies. */
-type DataJudge = (object: Value, paths: readonly (string | undefined)[]) => DataFate;
+type DataJudge = (object: Value, paths: readonly (string | undefined)[]) => DataImpact;
 
 /** Finds what the deletion of these units' deployer objects deletes, at any depth. */
 export async function followCascade(base: UnitTree, units: readonly ApplyUnit[], judge: DataJudge): Promise<Cascade> {
@@ -100,14 +100,14 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
       const live = withTracking(value, listTrackingMetadata({ ...unit, deployer }, release, key));
       if (cascade.deletesObject(live) === false) return [];
       const place = { deployedBy: unit, isRemote: removed.isRemote, isLeftOut: objectOrigin !== "rendered" };
-      const dataFate = judge(value, [unit.declaredAt.file, file]);
+      const dataImpact = judge(value, [unit.declaredAt.file, file]);
       return {
         ...cascade.policy,
         ...origin,
         ...place,
         key,
         live,
-        dataFate,
+        dataImpact,
         cascades: children.some((child) => isDeletedWith(child, key)),
       };
     });
@@ -123,7 +123,7 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
       cause: storing.problem.message,
       key: controller.key,
       live: controller.value,
-      dataFate: { kind: "atRisk", reason: describeStorage(storing) },
+      dataImpact: { kind: "atRisk", reason: describeStorage(storing) },
       deployedBy: unit,
       isRemote: removed.isRemote,
       isLeftOut: false,

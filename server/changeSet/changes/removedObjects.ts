@@ -159,8 +159,8 @@ function planDeletionBesideGap(
   const [pruned] = resolvePrunedObjects({ controller: unit.deployer }, [version.value]);
   if (pruned === undefined) return undefined;
   if (pruned.notPrunedReason !== undefined) return "kept";
-  const dataFate = judgeDataInChange(context.sides, version.value, [unit.declaredAt.file, version.file]);
-  const deletion = { ...pruned, dataFate, key: version.key, race: unrenderedPartCondition };
+  const dataImpact = judgeDataInChange(context.sides, version.value, [unit.declaredAt.file, version.file]);
+  const deletion = { ...pruned, dataImpact, key: version.key, race: unrenderedPartCondition };
   const planned = planPossibleDeletion(
     deletion,
     unit.declaredAt,
@@ -185,7 +185,7 @@ export function planPossibleDeletion(
   const planned: PlannedObject = {
     object: deletion.key,
     action: "delete",
-    fate: { when: "maybe", cause: "race" },
+    timing: { when: "maybe", cause: "race" },
     removal: { owner: deletion.owner, sparedBy: undefined, successor: undefined, cascades: deletion.cascades === true },
     findings: [],
     ...location,

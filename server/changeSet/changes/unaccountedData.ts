@@ -7,7 +7,7 @@
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { isDataLoss } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import type { DataFate } from "../../../shared/ownership/model/data.ts";
+import type { DataImpact } from "../../../shared/ownership/model/data.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import {
   assemblePlan,
@@ -115,7 +115,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   const isInUse = (unit: ApplyUnit): boolean =>
     getToolProfile(unit).keepsInventory && ["applied", "byHand"].includes(changes.uses.get(unit));
 
-  const judge = (object: Value, paths: readonly (string | undefined)[]): DataFate =>
+  const judge = (object: Value, paths: readonly (string | undefined)[]): DataImpact =>
     judgeDataInChange(sides, object, paths);
 
   /**
@@ -182,11 +182,11 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
         const [pruned] = resolvePrunedObjects(config, [object.value]);
         if (pruned === undefined || pruned.notPrunedReason !== undefined) return [];
         const isDeployerObject = before.children.some((child) => isDeletedWith(child, object.key));
-        const ownFate = judge(object.value, [before.unit.declaredAt.file, object.file]);
-        const dataFate = leavesClaimsBehind(object, ownFate, newObjects) ? emptyClaimsFate : ownFate;
-        if (!isDeployerObject && !deletionLosesData({ ...pruned, dataFate })) return [];
+        const ownImpact = judge(object.value, [before.unit.declaredAt.file, object.file]);
+        const dataImpact = leavesClaimsBehind(object, ownImpact, newObjects) ? emptyClaimsImpact : ownImpact;
+        if (!isDeployerObject && !deletionLosesData({ ...pruned, dataImpact })) return [];
         const race = explainUncertainDeparture(object, after);
-        return { ...pruned, dataFate, key: object.key, race, object };
+        return { ...pruned, dataImpact, key: object.key, race, object };
       });
   }
 
@@ -254,7 +254,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     const isDeleted = ({ action, removal }: PlannedObject): boolean =>
       action === "delete" && removal?.cascades === true && removal.owner === undefined;
     const owners = candidates.filter(
-      (planned) => (isDeleted(planned) && (!isListed || planned.fate?.cause === "race")) || isBlindReinstall(planned),
+      (planned) => (isDeleted(planned) && (!isListed || planned.timing?.cause === "race")) || isBlindReinstall(planned),
     );
     if (owners.length === 0) return run;
     const former = head.selections.has(run.unit.id) ? changes.findFormerUnit(run.unit) : undefined;
@@ -395,18 +395,18 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   };
 }
 
-const emptyClaimsFate: DataFate = { kind: "atRisk", reason: "the one that replaces it starts on empty PVCs" };
+const emptyClaimsImpact: DataImpact = { kind: "atRisk", reason: "the one that replaces it starts on empty PVCs" };
 
 /** Whether an object whose volume claims outlive it gets another name or namespace, and so starts with new claims. */
 function leavesClaimsBehind(
   { key, value }: DeployedObject,
-  fate: DataFate,
+  impact: DataImpact,
   newObjects: readonly DeployedObject[],
 ): boolean {
   const keepsClaims =
-    fate.kind === "retained"
-      ? fate.isInVolumes
-      : fate.kind === "none" && findAbandonedClaims(value, null) !== undefined;
+    impact.kind === "retained"
+      ? impact.isInVolumes
+      : impact.kind === "none" && findAbandonedClaims(value, null) !== undefined;
   const isSuccessor = ({ kind, name, namespace }: ObjectKey): boolean =>
     kind === key.kind && (name === key.name || namespace === key.namespace);
   return keepsClaims && newObjects.some((other) => isSuccessor(other.key));
@@ -436,8 +436,8 @@ function listIds({ objects }: Deployment): ReadonlySet<string> {
  * Whether the run deletes a deployer object that left the files, and so starts a cascade. Objects that are deleted by
  * that cascade have a `removal.owner`, and do not count.
  */
-function isCascadingDeletion({ action, removal, handover, fate }: PlannedObject): boolean {
-  const isDeleted = action === "delete" && handover === undefined && ["now", "maybe"].includes(fate?.when ?? "now");
+function isCascadingDeletion({ action, removal, handover, timing }: PlannedObject): boolean {
+  const isDeleted = action === "delete" && handover === undefined && ["now", "maybe"].includes(timing?.when ?? "now");
   return isDeleted && removal?.cascades === true && removal.owner === undefined;
 }
 

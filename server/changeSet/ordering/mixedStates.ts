@@ -216,7 +216,7 @@ function addLosses(
     return {
       ...warned,
       action: planned.removal === undefined ? "replace" : "delete",
-      fate: { when: "maybe", cause: "race" },
+      timing: { when: "maybe", cause: "race" },
     };
   }
   const unplanned = new Map(losses);

@@ -32,7 +32,9 @@ function listArrivals(key: ObjectKey, origin: Plan, order: UnitOrder): ReturnTyp
 export function listAdoptedObjects(origin: Plan, order: UnitOrder): readonly ObjectKey[] {
   if (origin.decision?.verdict === undefined) return [];
   const isAdopted = (key: ObjectKey): boolean =>
-    listArrivals(key, origin, order).some(({ planned }) => planned.fate?.cause === "sync" && planned.action !== "fail");
+    listArrivals(key, origin, order).some(
+      ({ planned }) => planned.timing?.cause === "sync" && planned.action !== "fail",
+    );
   return origin.objects.flatMap(({ object, removal, action }) =>
     removal && action !== "delete" && isAdopted(object) ? object : [],
   );
@@ -71,7 +73,7 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
     }
   }
   const isRacedArrival = (object: PlannedObject): boolean =>
-    !object.removal && replacements.get(object)?.fate?.when === "maybe";
+    !object.removal && replacements.get(object)?.timing?.when === "maybe";
   return plans.map((plan) => ({
     ...(plan.objects.some(isRacedArrival) ? doubtSettling(plan) : plan),
     objects: plan.objects.flatMap((object) => (replacements.has(object) ? (replacements.get(object) ?? []) : object)),
@@ -127,7 +129,7 @@ function planDeparture(removed: PlannedObject, { outcome, destination }: Move): 
   if (outcome === "kept") return undefined;
   const guarantee = getUnitOrdering(destination.unit)?.isIndependent ? "nothing" : "no dependsOn in the cluster";
   const condition = `It stays only if ${name} is applied first, which ${guarantee} ensures`;
-  if (outcome === "raced") return { ...removed, fate: { when: "maybe", cause: "race", condition } };
+  if (outcome === "raced") return { ...removed, timing: { when: "maybe", cause: "race", condition } };
   return { ...removed, handover: { role: "leaves", unit: name, isRecreated: outcome === "recreated" } };
 }
 
@@ -139,6 +141,6 @@ function planArrival(object: PlannedObject, { outcome }: Move): PlannedObject {
   return {
     ...arrival,
     action: outcome === "kept" ? "update" : "replace",
-    ...(isRaced && { fate: { when: "maybe", cause: "race" } }),
+    ...(isRaced && { timing: { when: "maybe", cause: "race" } }),
   };
 }

@@ -25,7 +25,7 @@ export async function markUnpackagedEdits(
   const withLiveSpec = unit.decision?.reusesChart ? await predictWithLiveSpec(unit, { isProbe: true }) : undefined;
   // Ignore creations: an object may be missing because someone deleted it by hand, and not because the chart added it.
   const edits = (withLiveSpec ? runUnit(withLiveSpec).objects : []).filter(
-    ({ fate, action }) => fate?.cause === "unreleased" && action !== "create",
+    ({ timing, action }) => timing?.cause === "unreleased" && action !== "create",
   );
   if (edits.length === 0) return unit;
   const { name, declaredAt } = unit.unit;

@@ -58,9 +58,9 @@ export function listPrerequisites(plan: PredictedUnit, { rendering, release }: R
   const createdNamespace = getUnitOrdering(plan.unit)?.createdNamespace;
   const isInstalledByHelm = release !== undefined && release.operation !== "template";
   const prerequisites: Prerequisite[] = [];
-  for (const { object, action, fate } of runUnit(plan).objects) {
+  for (const { object, action, timing } of runUnit(plan).objects) {
     const { kind, name } = object;
-    const isDeferred = fate?.when === "later";
+    const isDeferred = timing?.when === "later";
     const isNew = action === "create";
     const isChanged = action === "update" || action === "replace";
     if (kind === "Namespace" && isNew)

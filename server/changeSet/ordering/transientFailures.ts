@@ -47,7 +47,7 @@ function withoutStop({ decision: _, ...unit }: PredictedUnit): PredictedUnit {
   return {
     ...unit,
     objects: unit.objects.map((object) =>
-      object.fate?.cause === "sync-stopped" ? { ...object, fate: undefined } : object,
+      object.timing?.cause === "sync-stopped" ? { ...object, timing: undefined } : object,
     ),
     findings: unit.findings.filter(({ code }) => code !== deferredApply.code),
   };

@@ -16,14 +16,14 @@ export function addUninstalledObjects(plans: readonly PredictedUnit[]): readonly
   const listDeletions = ({
     object,
     action,
-    fate,
+    timing,
     uninstalledKeys = [],
     file,
     range,
   }: PlannedObject): readonly PlannedObject[] => {
     if (action !== "update" || reinstalledIds.has(getObjectId(object))) return [];
-    const timing = fate?.when === "later" && { fate };
-    return uninstalledKeys.map((key) => ({ object: key, action: "delete", findings: [], file, range, ...timing }));
+    const deferral = timing?.when === "later" && { timing };
+    return uninstalledKeys.map((key) => ({ object: key, action: "delete", findings: [], file, range, ...deferral }));
   };
   return plans.map((plan) => ({ ...plan, objects: [...plan.objects, ...plan.objects.flatMap(listDeletions)] }));
 }

@@ -4,7 +4,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { decideLiveHiding, maskFormerTemplate } from "../../../shared/masking/hiddenValues.ts";
 import { findLastChange, isInRevisions } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
 import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
-import type { FateContext } from "../../../shared/ownership/wording/fieldFate.ts";
+import type { FieldOutcomeContext } from "../../../shared/ownership/wording/fieldOutcome.ts";
 import { formatAge } from "../../../shared/util/text.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { describeLastChange } from "../printers/lastChange.ts";
@@ -17,7 +17,7 @@ export interface ChangeNote {
   readonly replacesLastWrite?: boolean;
 }
 
-interface ChangeContext extends FateContext {
+interface ChangeContext extends FieldOutcomeContext {
   readonly now: number;
   readonly rollouts?: readonly Rollout[] | undefined;
 }

@@ -11,7 +11,7 @@ import type { OriginContext } from "../../../shared/ownership/owners/origin/find
 import { isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import { findImmutability } from "../../../shared/ownership/refusals/validation/immutable.ts";
-import type { FateContext, FieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
+import type { FieldOutcome, FieldOutcomeContext } from "../../../shared/ownership/wording/fieldOutcome.ts";
 import { describeLastRun } from "../../../shared/ownership/wording/lastRunText.ts";
 import {
   findPlaceOfChange,
@@ -33,7 +33,7 @@ export interface OriginDetails extends Pick<OriginContext, "units"> {
 }
 
 /** A live object with the context needed to describe its managers. */
-export interface OwnerDescriptionContext extends FateContext, OriginDetails, Pick<Snapshot, "applier" | "now"> {
+export interface OwnerDescriptionContext extends FieldOutcomeContext, OriginDetails, Pick<Snapshot, "applier" | "now"> {
   /** Where the live object was read. Absent if it is the hovered text itself. */
   readonly source?: LiveSource | undefined;
   /** The last change of the hovered field. */
@@ -82,16 +82,16 @@ export function describeRunOfSender(deployment: FieldDeployment | undefined, isN
 export function describeWhatFollows(
   subject: OwnerDescriptionContext,
   writer: ValueOrigin,
-  fate: FieldFate | undefined,
+  outcome: FieldOutcome | undefined,
   path: FieldPath,
 ): string | undefined {
   if (isImmutable(subject, path)) return "It is immutable";
-  if (fate === undefined) return writer.isDefault && "The server fills in this value if none is sent";
+  if (outcome === undefined) return writer.isDefault && "The server fills in this value if none is sent";
   const value = valueAtPath(subject.live.object, path, subject.kind.type);
-  // The fields of a granular map or list each have a fate of their own.
+  // The fields of a granular map or list each have an outcome of their own.
   const isGranular = isCollection(value) && !isAtomicCollection(typeAtPath(subject.kind.type, path), value);
-  const sentence = isGranular ? undefined : fate.sentence;
-  return joinSentences(sentence && escapeMarkdown(sentence), describePlace(subject, fate, sentence !== undefined));
+  const sentence = isGranular ? undefined : outcome.sentence;
+  return joinSentences(sentence && escapeMarkdown(sentence), describePlace(subject, outcome, sentence !== undefined));
 }
 
 export function joinSentences(...sentences: readonly (string | undefined)[]): string | undefined {
@@ -101,7 +101,7 @@ export function joinSentences(...sentences: readonly (string | undefined)[]): st
 /** A deployer's source is obvious, so it is named without a link only where a hotfix is about to be lost. */
 function describePlace(
   { sourceLine }: OwnerDescriptionContext,
-  { origin, deployment, isHotfix }: FieldFate,
+  { origin, deployment, isHotfix }: FieldOutcome,
   hasSentence: boolean,
 ): string | undefined {
   const place = findPlaceOfChange(origin);

@@ -15,7 +15,7 @@ import {
   isEntryOfApplier,
 } from "../../../shared/ownership/owners/owners.ts";
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
-import { describeFieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
+import { describeFieldOutcome } from "../../../shared/ownership/wording/fieldOutcome.ts";
 import { describeLastRun } from "../../../shared/ownership/wording/lastRunText.ts";
 import { scaleToZeroExplanation } from "../../../shared/ownership/wording/originText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
@@ -124,7 +124,7 @@ export function describeCoOwners(subject: OwnerDescriptionContext, path: FieldPa
   if (traced?.origin.undo === undefined || isOwnEntry(subject, traced.origin.entry)) return lines;
   // The other owner would undo this file's next change.
   const origin = findValueOrigin(subject, latestOwner, path);
-  const follows = describeWhatFollows(subject, origin, describeFieldFate(subject, origin, path), path);
+  const follows = describeWhatFollows(subject, origin, describeFieldOutcome(subject, origin, path), path);
   return { ...lines, follows, traced };
 }
 
@@ -172,17 +172,23 @@ function describeOtherOwner(
   verb?: string,
 ): OwnerLines {
   const origin = findValueOrigin(subject, entry, path);
-  const fate = describeFieldFate(subject, origin, path);
+  const outcome = describeFieldOutcome(subject, origin, path);
   const name = getSetterName(subject, origin);
   // Any other verb says already that the field has further owners.
-  const relation = verb === undefined ? fate?.relation : undefined;
+  const relation = verb === undefined ? outcome?.relation : undefined;
   // That a deployer would undo a change of its own value goes without saying, so its last run takes that line.
-  const isAsDeployed = fate?.deployment !== undefined && !fate.isHotfix && fate.origin.pauseReason === undefined;
-  const isSender = fate?.origin === origin;
-  const run = isAsDeployed ? describeRunOfSender(fate.deployment, isSender || relation !== undefined) : undefined;
+  const isAsDeployed =
+    outcome?.deployment !== undefined && !outcome.isHotfix && outcome.origin.pauseReason === undefined;
+  const isSender = outcome?.origin === origin;
+  const run = isAsDeployed ? describeRunOfSender(outcome.deployment, isSender || relation !== undefined) : undefined;
   // The revision of a Kustomization or Application completes its name.
-  const isRunInFact = isSender && run !== undefined && "revisions" in (fate.deployment?.unit.lastRun ?? {});
-  const follows = describeWhatFollows(subject, origin, isAsDeployed ? { ...fate, sentence: undefined } : fate, path);
+  const isRunInFact = isSender && run !== undefined && "revisions" in (outcome.deployment?.unit.lastRun ?? {});
+  const follows = describeWhatFollows(
+    subject,
+    origin,
+    isAsDeployed ? { ...outcome, sentence: undefined } : outcome,
+    path,
+  );
   return {
     fact: joinParts(
       formatBold(escapeMarkdown(`${verb ?? "Set by"} ${name}`)),
@@ -192,7 +198,7 @@ function describeOtherOwner(
     ),
     follows: joinSentences(isRunInFact ? undefined : run, follows),
     details: [joinParts(formatEntry(subject, entry, name), describeLastWrite(subject, entry), formatPlace(subject))],
-    traced: { origin: fate?.origin ?? origin, path },
+    traced: { origin: outcome?.origin ?? origin, path },
   };
 }
 

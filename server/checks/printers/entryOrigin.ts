@@ -3,10 +3,10 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { has, iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
 import { findValueOrigin, type OriginContext } from "../../../shared/ownership/owners/origin/findOrigin.ts";
-import { describeFieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
+import { describeFieldOutcome } from "../../../shared/ownership/wording/fieldOutcome.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import {
-  describeFateOfChange,
+  describeOutcomeOfChange,
   describePlaceOfChange,
   formatOriginSource,
   getOriginActor,
@@ -20,8 +20,11 @@ export function describeEntryOrigin(context: OriginContext, entry: ManagedFields
   if (!isTraced(origin)) return describeDeployedFields(context, entry);
   const { names } = context;
   const source = origin.source === undefined ? "" : ` (${formatOriginSource(origin.source)})`;
-  const fate = describeFateOfChange(origin, names);
-  const sentences = [`From ${getOriginActor(origin, names)}${source}`, fate === undefined ? [] : startSentence(fate)];
+  const outcome = describeOutcomeOfChange(origin, names);
+  const sentences = [
+    `From ${getOriginActor(origin, names)}${source}`,
+    outcome === undefined ? [] : startSentence(outcome),
+  ];
   return [sentences.flat().join(". "), describePlaceOfChange(origin) ?? []].flat();
 }
 
@@ -36,7 +39,7 @@ function describeDeployedFields(context: OriginContext, entry: ManagedFieldsEntr
     // The field's own comment names a deployer that shares it.
     if (deployerEntries.some((other) => has(other.fields, path))) return [];
     const { relation, sentence, isHotfix } =
-      describeFieldFate(context, findValueOrigin(context, entry, path), path) ?? {};
+      describeFieldOutcome(context, findValueOrigin(context, entry, path), path) ?? {};
     if (relation === undefined && !isHotfix) return [];
     return { path, text: [relation ?? [], sentence ?? []].flat().join(". ") };
   });

@@ -6,7 +6,7 @@ import { getManagerDisplayName } from "../../../shared/ownership/owners/managers
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import {
-  describeFateOfChange,
+  describeOutcomeOfChange,
   describePlaceOfChange,
   describeUndoTime,
   formatOriginSource,
@@ -20,7 +20,7 @@ import { formatList, pluralize } from "../../../shared/util/text.ts";
 export function describeWriteEffects(names: ManagerNameSettings, effects: readonly WriteEffect[]): readonly string[] {
   const sentences = effects.flatMap((effect) => {
     if (effect.outcome === "none") {
-      const pause = effect.origin.pauseReason && describeFateOfChange(effect.origin, names, "the change");
+      const pause = effect.origin.pauseReason && describeOutcomeOfChange(effect.origin, names, "the change");
       return pause === undefined ? [] : [startSentence(pause)];
     }
     const place = isTraced(effect.origin) ? describePlaceOfChange(effect.origin) : undefined;

@@ -156,7 +156,7 @@ export function dropsOwnEdit(
   if (kind === "extra") {
     const displaced = intent === "take-theirs" ? findReplacement(snapshot, field.path)?.removed : undefined;
     if (displaced?.some((path) => isEditedByUser(snapshot, path))) return true;
-    if (leftovers[0]?.fate !== "dropped") return intent === "take-theirs" && authorship.changedBy === "me";
+    if (leftovers[0]?.outcome !== "dropped") return intent === "take-theirs" && authorship.changedBy === "me";
     // A field that was never in the file is dropped too, if the user removes its parent.
     if (intent === "take-theirs") return authorship.changedBy !== "them";
     // Leaving a field that others have replaced is what its removal means. Only a part that is still the user's counts.

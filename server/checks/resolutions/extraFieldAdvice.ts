@@ -53,7 +53,7 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
     const displacedNames = copying.displaced && formatList(copying.displaced.map(formatShortFieldPath));
     return composeAdvice(displacedNames === undefined ? addAdvice : `${addAdvice}, in place of ${displacedNames}`);
   }
-  if (leftovers.some(({ fate }) => fate !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));
+  if (leftovers.some(({ outcome }) => outcome !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));
   if (habit === "hand" || leftovers[0]?.role === "copy") {
     const { advice, command } = adviseOn(findProposal("keep-mine"));
     return { ...composeAdvice(advice, keepAdvice), command };

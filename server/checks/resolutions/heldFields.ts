@@ -3,7 +3,7 @@
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findDroppedExceptRekeyed } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { getEntryFate, type Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
+import { getEntryOutcome, type Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { listLosers, listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
@@ -18,7 +18,7 @@ export function listAnonymouslyHeldFields(snapshot: Snapshot, path: FieldPath): 
   return fields.flatMap(({ remainingOwners, ...field }): Leftover | [] => {
     const [owner, ...otherHolders] = remainingOwners;
     return owner !== undefined && remainingOwners.every((entry) => isAnonymous(snapshot, entry))
-      ? { ...field, role: "deployer", owner, otherHolders, fate: "stays" }
+      ? { ...field, role: "deployer", owner, otherHolders, outcome: "stays" }
       : [];
   });
 }
@@ -30,7 +30,7 @@ export function listContestedRemovals(snapshot: Snapshot, path: FieldPath): read
   return fields.flatMap((field): Leftover | [] => {
     const [owner, ...otherHolders] = listLosers(snapshot, field);
     if (owner === undefined) return [];
-    const fate = getEntryFate(snapshot, owner) === "adopted" ? "adopted" : "dropped";
-    return { path: field.path, live: field.live, role: "co-owner", owner, otherHolders, fate };
+    const outcome = getEntryOutcome(snapshot, owner) === "adopted" ? "adopted" : "dropped";
+    return { path: field.path, live: field.live, role: "co-owner", owner, otherHolders, outcome };
   });
 }

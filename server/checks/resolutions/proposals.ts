@@ -457,18 +457,18 @@ function proposeAddingExtraFields(dispute: Dispute): readonly Steps[] {
 }
 
 function proposeLeavingExtraFields({ snapshot, leftovers }: Dispute): readonly Steps[] {
-  if (leftovers.every(({ fate }) => fate === "stays")) return [{}];
+  if (leftovers.every(({ outcome }) => outcome === "stays")) return [{}];
   // A deployer with ignore rules, such as Argo CD, leaves a field by one of those.
   if (snapshot.policy?.advice?.ignoreField !== undefined) {
     const [first, ...others] = leftovers;
-    return first?.fate === "dropped" && others.length === 0 ? [{ leaving: "ignore-rule" }] : [];
+    return first?.outcome === "dropped" && others.length === 0 ? [{ leaving: "ignore-rule" }] : [];
   }
-  if (!leftovers.every(({ path, fate }) => fate === "dropped" && canForgetField(snapshot, path))) return [];
+  if (!leftovers.every(({ path, outcome }) => outcome === "dropped" && canForgetField(snapshot, path))) return [];
   return [{ liveChange: { kind: "forget", paths: leftovers.map(({ path }) => path) } }];
 }
 
 function proposeRemovingExtraFields(dispute: Dispute): readonly Steps[] {
-  if (dispute.leftovers.every(({ fate }) => fate !== "stays")) return [{}];
+  if (dispute.leftovers.every(({ outcome }) => outcome !== "stays")) return [{}];
   const defaultWrite = findDefaultToWrite(dispute);
   return [...(defaultWrite === undefined ? [] : [{ writes: [defaultWrite] }]), ...proposeLiveRemoval(dispute)];
 }
@@ -494,7 +494,7 @@ function findDefaultToWrite({ snapshot, leftovers, habit, field: { path } }: Dis
 function proposeRetiringHolders({ snapshot, leftovers }: Dispute): readonly Steps[] {
   if (
     leftovers.some(
-      ({ role, fate }) => (role !== "own" && role !== "deployer") || fate === "adopted" || fate === "dropped",
+      ({ role, outcome }) => (role !== "own" && role !== "deployer") || outcome === "adopted" || outcome === "dropped",
     )
   )
     return [];

@@ -120,7 +120,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   // The field in the way is a default that nobody has chosen.
   if (kind === "excluded" && field.managers.length === 0) return ["keep-mine"];
   // The user has taken a field out of the file, and a controller has replaced all that they had set in it.
-  if (dispute.leftovers[0]?.fate === "dropped")
+  if (dispute.leftovers[0]?.outcome === "dropped")
     return habit === "rewrites" && !dropsOwnEdit(dispute, "leave", false) ? ["leave"] : [];
   if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (needsUsersJudgement(dispute)) return [];

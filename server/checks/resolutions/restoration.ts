@@ -30,7 +30,7 @@ export function planRestoration(dispute: Dispute): AdvisedCommand | undefined {
   const { snapshot, kind, leftovers, possibleSnapshots } = dispute;
   const { live, policy } = snapshot;
   const { type } = snapshot.kind;
-  const isDeleted = kind === "extra" && leftovers.every(({ fate }) => fate !== "stays");
+  const isDeleted = kind === "extra" && leftovers.every(({ outcome }) => outcome !== "stays");
   if (!(isDeleted || kind === "conflict" || kind === "overwrite") || possibleSnapshots !== undefined) return undefined;
   if (findLiveOutcome(dispute, { intent: "keep-mine" }).kind !== "lost") return undefined;
   if (isSimulated(live) || (policy !== undefined && !policy.isCommand)) return undefined;

@@ -122,7 +122,7 @@ function toChangedObject(
   const otherRows = (rowsByFinding.get(undefined) ?? [])
     .filter((row) => row.effect === "conflicts" || (staysAsLive(row) ? layout.isVerbose : part !== "beside-diff"))
     .map((row) => (row.effect === "conflicts" ? { ...row, rank: ranks.failure } : row));
-  const remark = describeFate(planned);
+  const remark = describeTiming(planned);
   const isApplied = planned.action === "update" || (planned.action === "fail" && part === "whole");
   const restartsPods = planned.restartsPods === true && isApplied && remark === undefined;
   const hasOnlyOwnChanges = keepsChartVersion(plan);
@@ -135,7 +135,7 @@ const keepsChartVersion = memoize(({ chart, objects }: Plan): boolean => {
   return !objects.some((planned) => listRows(planned).some((row) => isChartLabel(row) && !staysAsLive(row)));
 });
 
-function describeFate(planned: PlannedObject): string | undefined {
+function describeTiming(planned: PlannedObject): string | undefined {
   if (isDeferred(planned)) return "waits for a later apply";
   return isUncertain(planned) || planned.action === "notChecked" ? "not certain" : undefined;
 }
@@ -189,7 +189,7 @@ function listActionBlocks(subjects: readonly Subject[], layout: FindingLayout): 
   const subjectsByAction = groupBy(unlisted, ({ planned }) => planned.action);
   return actionLines.flatMap(({ action, sign, rank, text }) => {
     const describe = ({ planned }: Subject): string =>
-      [text, action === "update" && planned.rows !== undefined && "with the same values", describeFate(planned)]
+      [text, action === "update" && planned.rows !== undefined && "with the same values", describeTiming(planned)]
         .filter(Boolean)
         .join(", ");
     return [...groupBy(subjectsByAction.get(action) ?? [], describe)].map(([description, group]) => ({

@@ -189,7 +189,7 @@ function printHeadline(run: PlanRun, countOf: (topic: Topic) => number, hasOnlyA
 function describeRestarts(plans: readonly Plan[]): readonly string[] {
   const names = plans
     .flatMap(({ objects }) => objects)
-    .filter(({ action, restartsPods, fate }) => restartsPods && action === "update" && fate?.when !== "later")
+    .filter(({ action, restartsPods, timing }) => restartsPods && action === "update" && timing?.when !== "later")
     .map(({ object }) => formatObjectKey(object));
   return names.length === 0 ? [] : [`The pods of ${listFirst([...new Set(names)])} will restart.\n`];
 }

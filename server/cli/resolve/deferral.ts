@@ -13,8 +13,8 @@ export function findDeferral(fields: readonly DisputedField[]): UnitFinding | un
 }
 
 /** An apply that a failure stops does start, and the choices may end that failure. */
-function isUnstarted({ fate }: PlannedObject): boolean {
-  return fate?.when === "later" && fate.cause !== "failure" && fate.cause !== "sync-stopped";
+function isUnstarted({ timing }: PlannedObject): boolean {
+  return timing?.when === "later" && timing.cause !== "failure" && timing.cause !== "sync-stopped";
 }
 
 /** The deferral is that of the files before the edits. New values, for one, start a HelmRelease's upgrade. */

@@ -23,7 +23,7 @@ import type { HookRequest, HookRun, OutcomeRequest, PreflightRequest, ReleaseOut
 import type { UnitGeneration } from "./unitGeneration.ts";
 import type { InputHandling } from "./unitInputs.ts";
 import type { UnitRuleFinding } from "./unitRuleFinding.ts";
-import type { ApplyStep, Fate, StepFinding, UnitSteps } from "./unitRun.ts";
+import type { ApplyStep, ApplyTiming, StepFinding, UnitSteps } from "./unitRun.ts";
 
 export interface Deployer {
   /** The Kubernetes kind that configures this deployer, such as "Application"; undefined for a command-line tool. */
@@ -240,7 +240,7 @@ export interface UnitRun {
   /** Undefined if the deployer simply applies, or if its decision cannot be known. */
   readonly decision: UnitDecision | undefined;
   /** Whether and when a step happens. Undefined if it happens now, as predicted. */
-  getFate(step: ApplyStep): Fate | undefined;
+  getTiming(step: ApplyStep): ApplyTiming | undefined;
   /**
    * The action for each hook, in case the hook runs. Covers the hooks that were predicted as if they were new objects.
    */

@@ -111,5 +111,12 @@ export { getToolProfile, isSyncHook } from "./tools.ts";
 export type { UnitGeneration } from "./unitGeneration.ts";
 export type { UnitFindingDraft } from "./unitRuleFinding.ts";
 export { type TextFix, toTextFix } from "./unitRuleFinding.ts";
-export { type ApplyStep, type ComparisonFacts, type Fate, isChange, stopByFailure, type UnitSteps } from "./unitRun.ts";
+export {
+  type ApplyStep,
+  type ApplyTiming,
+  type ComparisonFacts,
+  isChange,
+  stopByFailure,
+  type UnitSteps,
+} from "./unitRun.ts";
 export { leaveUnstarted } from "./unstartedUnit.ts";

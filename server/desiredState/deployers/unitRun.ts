@@ -86,7 +86,7 @@ export interface UnitSteps {
 }
 
 /** What becomes of an object's predicted action. */
-export type Fate =
+export type ApplyTiming =
   /** The object is applied by a deployer that compares with the cluster before it applies, such as Argo CD. */
   | { readonly when: "now"; readonly cause: "sync" }
   /**
@@ -120,7 +120,7 @@ export function isCertainStepFailure({ action, isUncertain }: ApplyStep): boolea
   return action === "fail" && !isUncertain;
 }
 
-/** The fate of a step that the apply does not reach. A step that fails by itself is still reported as failing now. */
-export function stopByFailure({ action }: ApplyStep): Fate | undefined {
+/** The timing of a step that the apply does not reach. A step that fails by itself is still reported as failing now. */
+export function stopByFailure({ action }: ApplyStep): ApplyTiming | undefined {
   return action === "fail" ? undefined : { when: "later", cause: "failure" };
 }

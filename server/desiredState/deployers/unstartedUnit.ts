@@ -10,7 +10,7 @@ export function leaveUnstarted(name: string, decision: UnitDecision): UnitRun {
   const severity = action === "blocked" && cause !== "waiting" ? ({ severity: "warning" } as const) : {};
   return {
     decision,
-    getFate: (step) =>
+    getTiming: (step) =>
       isRacy && (step.action === "delete" || step.action === "replace")
         ? { when: "maybe", cause: "race", condition: "Suspending it in the same commit may come too late" }
         : { when: "later", cause: cause === "suspended" ? "suspended" : "not-started" },

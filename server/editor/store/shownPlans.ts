@@ -136,7 +136,7 @@ export function findShownPlans(snapshot: PlanSnapshot, file: string, ownPlans: r
  */
 export function listInputFiles({ changes }: PlanSnapshot, plans: readonly Plan[]): ReadonlySet<string> {
   const hasOtherUnits = plans.some(({ objects }) =>
-    objects.some(({ handover, fate }) => handover !== undefined || fate !== undefined),
+    objects.some(({ handover, timing }) => handover !== undefined || timing !== undefined),
   );
   const relevantPlans = hasOtherUnits ? [...plans, ...listChangePlans(changes)] : plans;
   const files = new Set<string>();
@@ -169,7 +169,9 @@ function hasSameAnswer(ownPlan: Plan, plan: Plan): boolean {
 
 const describeAnswer = memoize((plan: Plan): string => {
   const changing = plan.objects.filter(({ action }) => action !== "unchanged");
-  const answers = changing.map(({ object, action, fate }) => `${getObjectId(object)} ${action} ${fate?.when ?? "now"}`);
+  const answers = changing.map(
+    ({ object, action, timing }) => `${getObjectId(object)} ${action} ${timing?.when ?? "now"}`,
+  );
   return JSON.stringify([
     answers.sort(),
     plan.findings.filter(isHarm).length,
@@ -243,7 +245,7 @@ function dependsOnOtherUnits({ objects, decision }: Plan, ownPlan: Plan, commitP
     decision?.cause === "waiting" ||
     decision?.cause === "missing-dependency" ||
     objects.some(
-      ({ handover, fate }) => handover !== undefined || fate?.when === "maybe" || fate?.when === "unknown",
+      ({ handover, timing }) => handover !== undefined || timing?.when === "maybe" || timing?.when === "unknown",
     ) ||
     ownPlan.objects.some(
       ({ object, removal }) => removal !== undefined && listArrivingIds(commitPlans).has(getObjectId(object)),

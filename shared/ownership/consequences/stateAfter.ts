@@ -6,7 +6,7 @@ import { withDefaults } from "../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../model/snapshot.ts";
 import { convertMaskedStringData } from "../model/stringData.ts";
 import { getUpdateManager } from "../prediction/clientSideApply.ts";
-import { getEntryFate } from "../prediction/fields/leftovers.ts";
+import { getEntryOutcome } from "../prediction/fields/leftovers.ts";
 import { predict } from "../prediction/predict.ts";
 import { getNormalizedSentObject } from "../prediction/sentObject.ts";
 import { predictDriftCorrection } from "./driftCorrection.ts";
@@ -60,7 +60,7 @@ function predictOwnersAfterPatch(snapshot: Snapshot, object: Value): ObjectState
  */
 export function predictSettledState(snapshot: Snapshot): ObjectState | undefined {
   const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
-  const migration = entries.some((entry) => getEntryFate(snapshot, entry) === "migrated")
+  const migration = entries.some((entry) => getEntryOutcome(snapshot, entry) === "migrated")
     ? predictMigration(snapshot)
     : undefined;
   if (migration === undefined || "problem" in migration) return predictStateAfter(snapshot);

@@ -8,7 +8,7 @@ import type { ManagerIdentity } from "../../apply/model.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import type { Value } from "../../fieldpath/value.ts";
 import type { ComparisonPolicy } from "./comparison.ts";
-import type { DataFate } from "./data.ts";
+import type { DataImpact } from "./data.ts";
 import type { FieldSelector } from "./fieldSelector.ts";
 import type { FindingStatement, Severity } from "./finding.ts";
 
@@ -252,7 +252,7 @@ export interface Protection {
 export interface PrunedObject extends PrunePolicy {
   readonly live: Value;
   /** What the deletion does to stored data. Set if it was judged from more than `live`, such as the object's claims. */
-  readonly dataFate?: DataFate | undefined;
+  readonly dataImpact?: DataImpact | undefined;
   /**
    * Whether the deployer's next run keeps the object once it has `keepAnnotation`. Evaluated only with
    * `keepsManualAnnotation`.

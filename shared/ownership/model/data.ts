@@ -2,7 +2,7 @@ import type { DataKindSettings } from "../../manifest/pathRules.ts";
 import type { SchemaType } from "../../schema/model.ts";
 
 /** What deleting an object does to stored data. */
-export type DataFate =
+export type DataImpact =
   /**
    * Nothing shows that the object holds data. `isCertain` is true if its kind is known to hold none, or if the kind's
    * name suggests that it only configures other things.

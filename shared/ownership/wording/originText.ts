@@ -48,7 +48,7 @@ const undoTimes: Readonly<Record<Undo["at"], string>> = {
  * Says what becomes of a change in the cluster, as a clause. Undefined unless a record tells. `change` is "this" for one
  * that was made already.
  */
-export function describeFateOfChange(
+export function describeOutcomeOfChange(
   origin: ValueOrigin,
   names: Pick<ManagerNameSettings, "aliases">,
   change = "a change in the cluster",
@@ -70,7 +70,7 @@ export function describeFateOfChange(
  * Says what the deployer's next run does with a value that differs from its own, as a clause. `sentText` is the value in
  * its record, if that may be shown.
  */
-export function describeFateOfHotfix(
+export function describeOutcomeOfHotfix(
   origin: ValueOrigin,
   undo: Undo,
   names: Pick<ManagerNameSettings, "aliases">,

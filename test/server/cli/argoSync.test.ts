@@ -534,14 +534,14 @@ test.each<[string, string, Json, string, readonly string[]]>([
         getLiveObject: () => undefined,
       };
     });
-    const { decision, getFate } = runSync(
+    const { decision, getTiming } = runSync(
       {
         controller: toControllerObject(fromPlainJson(application)),
         liveController: fromPlainJson({ ...application, status }),
       },
       { name: "shop", steps, hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0 },
     );
-    expect([decision?.verdict, ...steps.map((step) => getFate(step)?.when)]).toEqual(expected);
+    expect([decision?.verdict, ...steps.map((step) => getTiming(step)?.when)]).toEqual(expected);
   },
 );
 

@@ -9,7 +9,7 @@ import {
   judgeDeletion,
   listClaimTemplateNames,
 } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import type { DataEvidence, DataFate } from "../../../../shared/ownership/model/data.ts";
+import type { DataEvidence, DataImpact } from "../../../../shared/ownership/model/data.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
 import { formatList } from "../../../../shared/util/text.ts";
@@ -19,9 +19,9 @@ import { listFilledSecretKeys } from "./secrets.ts";
  * Corrects the verdict on deleting a Secret from `none` (holds no data) to `lost` if it has keys that were written in
  * the cluster, which no apply would restore.
  */
-export function withFilledSecretKeys(fate: DataFate, live: Value): DataFate {
-  const keys = fate.kind === "none" && stringAt(live, "kind") === "Secret" ? listFilledSecretKeys(live) : [];
-  if (keys.length === 0) return fate;
+export function withFilledSecretKeys(impact: DataImpact, live: Value): DataImpact {
+  const keys = impact.kind === "none" && stringAt(live, "kind") === "Secret" ? listFilledSecretKeys(live) : [];
+  if (keys.length === 0) return impact;
   const writers = new Set(
     keys.flatMap(({ owners }) => owners.map((owner) => getManagerDisplayName(owner, { aliases: {} }))),
   );
@@ -36,21 +36,21 @@ export function withFilledSecretKeys(fate: DataFate, live: Value): DataFate {
  * none is.
  */
 export function describeDataLostByDeletion(live: Value | undefined, evidence?: DataEvidence): string | undefined {
-  const fate = live === undefined ? undefined : withFilledSecretKeys(judgeDeletion(live, evidence), live);
-  return fate !== undefined && isDataLoss(fate) ? describeDataFate(fate) : undefined;
+  const impact = live === undefined ? undefined : withFilledSecretKeys(judgeDeletion(live, evidence), live);
+  return impact !== undefined && isDataLoss(impact) ? describeDataImpact(impact) : undefined;
 }
 
 /** Describes what becomes of the data, as a suffix of the object's name; undefined if it has none. */
-export function describeDataFate(fate: DataFate): string | undefined {
-  switch (fate.kind) {
+export function describeDataImpact(impact: DataImpact): string | undefined {
+  switch (impact.kind) {
     case "none":
       return undefined;
     case "lost":
-      return fate.suffix;
+      return impact.suffix;
     case "atRisk":
-      return ` (${fate.reason}, so data may go too)`;
+      return ` (${impact.reason}, so data may go too)`;
     case "retained":
-      return ` (${fate.reason})`;
+      return ` (${impact.reason})`;
     case "exempt":
       return " (.field-ownership.yaml exempts its data)";
   }

@@ -98,7 +98,7 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
   const getGroupKey = (field: Leftover): unknown =>
     snapshot.splitsAddedKeys && isKeyOfMap(field)
       ? field
-      : `${field.fate} ${isLeftToEditor(snapshot, field)} ${field.owner.manager}`;
+      : `${field.outcome} ${isLeftToEditor(snapshot, field)} ${field.owner.manager}`;
   return [...groupBy(fields, getGroupKey).values()];
 }
 
@@ -121,13 +121,13 @@ function isLeftToEditor(snapshot: Snapshot, leftover: Leftover): boolean {
 }
 
 function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): RowFinding {
-  const [{ live, fate }] = group;
+  const [{ live, outcome }] = group;
   const managers = [...new Set(group.map(({ owner }) => owner))];
   const subject = `${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
   const place = { ...locateMissingFields(snapshot, group), managers };
-  if (fate === "migrated")
+  if (outcome === "migrated")
     return { ...place, verdict: "possiblyChanges", detail: `delete ${subject}: the tool takes over that entry` };
-  if (fate === "adopted")
+  if (outcome === "adopted")
     return { ...place, verdict: "changes", detail: `delete ${subject}: ${snapshot.policy?.managerAdoption?.because}` };
   const statement = describeStaying(
     snapshot,

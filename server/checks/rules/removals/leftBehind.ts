@@ -63,7 +63,7 @@ export const leftBehind: Rule = {
       report({
         ...locateMissingFields(snapshot, group),
         managers: listOwners(group),
-        ...(group[0].fate === "stays"
+        ...(group[0].outcome === "stays"
           ? describeStayingFields(snapshot, group)
           : describeDeletedFields(snapshot, group)),
       });
@@ -81,14 +81,14 @@ export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArra
   // Skip a live field that cannot be combined with a field of the manifest: the `excluded-field` rule reports it.
   const exclusions = findExclusiveFieldPairs(snapshot);
   const unreported = leftovers
-    .filter(({ path, fate }) => fate !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)))
+    .filter(({ path, outcome }) => outcome !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)))
     .filter(({ path }) => !exclusions.some(({ stays }) => isAtOrBelow(path, stays)));
   const groups = groupBy(
     selectUnsuppressed(snapshot, leftBehind.code, unreported),
-    ({ owner, fate }) => `${fate} ${owner.manager}`,
+    ({ owner, outcome }) => `${outcome} ${owner.manager}`,
   );
   return [...groups.values()].map((group) => {
-    if (group[0].fate !== "stays" || group[0].role === "copy") return group;
+    if (group[0].outcome !== "stays" || group[0].role === "copy") return group;
     const retirement = planLeftoverRetirement(snapshot, group);
     return group.sort((a, b) => Number(isWithheld(retirement, a)) - Number(isWithheld(retirement, b)));
   });
@@ -111,7 +111,7 @@ export function listCopiedRemovals(snapshot: Snapshot): readonly Leftover[] {
   return joinRows(snapshot, rows).flatMap(({ path, live, managers: [owner] }): Leftover | [] =>
     owner === undefined || live === undefined
       ? []
-      : { path, live, role: "copy", owner, otherHolders: [], fate: "stays" },
+      : { path, live, role: "copy", owner, otherHolders: [], outcome: "stays" },
   );
 }
 
@@ -157,9 +157,9 @@ function describeStayingFields(snapshot: Snapshot, group: NonEmptyArray<Leftover
 
 function describeDeletedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
   const { applier, policy } = snapshot;
-  const [{ live, fate }] = group;
+  const [{ live, outcome }] = group;
   const deletion = `delete ${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`;
-  if (fate === "adopted") return { verdict: "changes", detail: `${deletion}: ${policy?.managerAdoption?.because}` };
+  if (outcome === "adopted") return { verdict: "changes", detail: `${deletion}: ${policy?.managerAdoption?.because}` };
   if (applier.decided && getForceConflictsOption(applier.manager)?.tool === "pulumi")
     return {
       verdict: "possiblyChanges",

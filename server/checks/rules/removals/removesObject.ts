@@ -3,7 +3,7 @@ import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import { isDataLoss, judgeDeletion } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { PrunedObject } from "../../../../shared/ownership/model/applyPolicy.ts";
-import type { DataFate } from "../../../../shared/ownership/model/data.ts";
+import type { DataImpact } from "../../../../shared/ownership/model/data.ts";
 import type { AdvisedCommand, Finding, FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import { decodeLiveObject, type LiveSource } from "../../../../shared/ownership/model/snapshot.ts";
 import { buildKeepCommand } from "../../../../shared/ownership/wording/kubectlCommands.ts";
@@ -11,7 +11,7 @@ import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import {
   type AbandonedClaims,
-  describeDataFate,
+  describeDataImpact,
   findAbandonedClaims,
   withFilledSecretKeys,
 } from "../advice/dataLoss.ts";
@@ -73,8 +73,8 @@ export const removesObject: Rule = {
 };
 
 function findAbandonedVolumes(replaced: PrunedObject): AbandonedClaims | undefined {
-  const fate = getDataFate(replaced);
-  if (fate.kind !== "retained" || !fate.isInVolumes) return undefined;
+  const impact = getDataImpact(replaced);
+  if (impact.kind !== "retained" || !impact.isInVolumes) return undefined;
   return {
     consequence: "the new one will start on empty PVCs",
     advice: "Keep the old name, or first move the data to the new PVCs",
@@ -125,23 +125,23 @@ export function describePrunedObjects(
 }
 
 function describeDeletedObject(object: PrunedObject): string {
-  const fate = getDataFate(object);
+  const impact = getDataImpact(object);
   // If the deletion is certain and only the data loss is in doubt, say "the data of" the object, so that the "may" in
   // the message refers to the data. If `race` is set, the deletion itself is in doubt, as when it depends on a race
   // between the new files and the old spec.
-  if (fate.kind === "atRisk" && object.race === undefined)
-    return `the data of ${formatObjectName(object)} (${fate.reason})`;
-  return `${formatObjectName(object)}${describeDataFate(fate) ?? (object.cascades ? " with what it deployed" : "")}`;
+  if (impact.kind === "atRisk" && object.race === undefined)
+    return `the data of ${formatObjectName(object)} (${impact.reason})`;
+  return `${formatObjectName(object)}${describeDataImpact(impact) ?? (object.cascades ? " with what it deployed" : "")}`;
 }
 
 function chooseVerdict(object: PrunedObject): Pick<FindingStatement, "verdict" | "dataLoss"> {
   if (!deletionLosesData(object)) return { verdict: object.race === undefined ? "changes" : "possiblyChanges" };
-  const isCertain = object.race === undefined && getDataFate(object).kind === "lost";
+  const isCertain = object.race === undefined && getDataImpact(object).kind === "lost";
   return isCertain ? { verdict: "losesData" } : { verdict: "mayLoseData", dataLoss: true };
 }
 
-function getDataFate({ dataFate, live }: PrunedObject): DataFate {
-  return withFilledSecretKeys(dataFate ?? judgeDeletion(live), live);
+function getDataImpact({ dataImpact, live }: PrunedObject): DataImpact {
+  return withFilledSecretKeys(dataImpact ?? judgeDeletion(live), live);
 }
 
 /**
@@ -157,12 +157,12 @@ export function explainPrunedObject({ notPrunedReason, tool }: PrunedObject): st
 /** A comparator that puts objects whose deletion loses data first, and of those the certain losses. */
 export function compareByDataLoss(a: PrunedObject, b: PrunedObject): number {
   const rank = (object: PrunedObject): number =>
-    Number(deletionLosesData(object)) + Number(getDataFate(object).kind === "lost");
+    Number(deletionLosesData(object)) + Number(getDataImpact(object).kind === "lost");
   return rank(b) - rank(a);
 }
 
 export function deletionLosesData(object: PrunedObject): boolean {
-  return isDataLoss(getDataFate(object));
+  return isDataLoss(getDataImpact(object));
 }
 
 function adviseOnKeepingObject({

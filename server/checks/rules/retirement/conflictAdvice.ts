@@ -50,11 +50,13 @@ export function findHalfRemovedItem(snapshot: Snapshot, path: FieldPath): Leftov
 function findKeptItemAround(snapshot: Snapshot, whole: Snapshot, path: FieldPath): Leftover | undefined {
   const containsPath = (item: { readonly path: FieldPath }): boolean =>
     item.path.length < path.length && isAtOrBelow(path, item.path);
-  const leftover = findLeftovers(snapshot).find((candidate) => candidate.fate === "stays" && containsPath(candidate));
+  const leftover = findLeftovers(snapshot).find(
+    (candidate) => candidate.outcome === "stays" && containsPath(candidate),
+  );
   if (leftover !== undefined) return leftover;
   const kept = findDroppedFields(whole).keptByOtherOwners.find(containsPath);
   const [owner, ...otherHolders] = kept?.remainingOwners ?? [];
-  return kept && owner && { path: kept.path, live: kept.live, role: "co-owner", owner, otherHolders, fate: "stays" };
+  return kept && owner && { path: kept.path, live: kept.live, role: "co-owner", owner, otherHolders, outcome: "stays" };
 }
 
 /** A manager keeps a map even if it owns nothing inside it, so no value shows that the map stays. */
@@ -68,5 +70,5 @@ function findEmptiedMap(snapshot: Snapshot, path: FieldPath): Leftover | undefin
   );
   return value === undefined || owner === undefined
     ? undefined
-    : { path: removedPath, live: value, role: "co-owner", owner, otherHolders, fate: "stays" };
+    : { path: removedPath, live: value, role: "co-owner", owner, otherHolders, outcome: "stays" };
 }

@@ -49,7 +49,7 @@ import {
   findCurrentEntry,
   findDeployerLeftovers,
   findDeprecatedAlias,
-  getEntryFate,
+  getEntryOutcome,
   isCurrentEntry,
   isWholeObjectKnown,
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
@@ -109,7 +109,7 @@ export function isRetirable(snapshot: Snapshot, entry: ManagedFieldsEntry): bool
   const role = getManagerRole(snapshot, entry);
   // kubectl merges a client-side entry into its own automatically, but only after a server-side apply that does not
   // conflict with the entry. So such an entry may still need retiring.
-  const isMergedByKubectl = role !== "hand" && getEntryFate(snapshot, entry) === "migrated";
+  const isMergedByKubectl = role !== "hand" && getEntryOutcome(snapshot, entry) === "migrated";
   return role === "own" || isMergedByKubectl || hasDeployedManifest(snapshot, entry) || isAnonymous(snapshot, entry);
 }
 

@@ -8,7 +8,7 @@ import { extendDetail, verdictsOfFailures } from "../../../../shared/ownership/m
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findDroppedFields, type RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import { findLeftovers, getEntryFate } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findLeftovers, getEntryOutcome } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { isAddition, isScaleToZero, joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { wasNeverCommitted } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
@@ -192,7 +192,7 @@ function describeStayingGroup(snapshot: Snapshot, group: NonEmptyArray<RowField>
   const pronoun = pluralize(group.length, "it", "them");
   const holders = rows.flatMap((row) => row.holders);
   // The result is that of one request, and the tool's migration of these entries follows it.
-  if (holders.length > 0 && holders.every((holder) => getEntryFate(snapshot, holder) === "migrated"))
+  if (holders.length > 0 && holders.every((holder) => getEntryOutcome(snapshot, holder) === "migrated"))
     return {
       ...locateGroup(group),
       verdict: "possiblyChanges",

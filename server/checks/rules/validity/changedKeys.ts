@@ -59,7 +59,7 @@ export interface ChangedKey {
 /** Pairs the live items that stay with the file's. Drops a pair if either of its items also matches another. */
 export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = memoize((snapshot) => {
   const editedItems = findLeftovers(snapshot).filter(
-    ({ role, fate, path }) => role === "hand" && fate === "stays" && path.at(-1)?.kind === "key",
+    ({ role, outcome, path }) => role === "hand" && outcome === "stays" && path.at(-1)?.kind === "key",
   );
   const isListed = ({ path }: LiveItem): boolean => editedItems.some((item) => equalPaths(item.path, path));
   const liveItems = [...editedItems, ...listClashingItems(snapshot).filter((item) => !isListed(item))];

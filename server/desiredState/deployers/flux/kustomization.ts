@@ -24,7 +24,7 @@ import {
   type UnitRun,
 } from "../deployer.ts";
 import { isKind } from "../locatedFields.ts";
-import { type ApplyStep, type Fate, isCertainStepFailure, stopByFailure, type UnitSteps } from "../unitRun.ts";
+import { type ApplyStep, type ApplyTiming, isCertainStepFailure, stopByFailure, type UnitSteps } from "../unitRun.ts";
 import { leaveUnstarted } from "../unstartedUnit.ts";
 import { getKustomizationComparison } from "./comparison.ts";
 import {
@@ -117,11 +117,11 @@ export const fluxKustomization: Deployer = {
  */
 function runKustomization({ decision }: DeployerConfig, { name, steps, failsToBuild }: UnitSteps): UnitRun {
   if (decision !== undefined && startsNothing(decision)) return leaveUnstarted(name, decision);
-  if (failsToBuild) return { decision, getFate: stopByFailure };
+  if (failsToBuild) return { decision, getTiming: stopByFailure };
   const failedBatch = [0, 1, 2].find((batch) =>
     steps.some((step) => isCertainStepFailure(step) && getBatch(step) === batch),
   );
-  function getFate(step: ApplyStep): Fate | undefined {
+  function getTiming(step: ApplyStep): ApplyTiming | undefined {
     if (failedBatch === undefined || (step.action !== "delete" && getBatch(step) < failedBatch)) return undefined;
     if (step.action !== "replace" || getBatch(step) > failedBatch) return stopByFailure(step);
     return {
@@ -130,7 +130,7 @@ function runKustomization({ decision }: DeployerConfig, { name, steps, failsToBu
       condition: "Another object fails, so it may be deleted and not created again",
     };
   }
-  return { decision, getFate };
+  return { decision, getTiming };
 }
 
 function getBatch({ object: { kind } }: ApplyStep): number {

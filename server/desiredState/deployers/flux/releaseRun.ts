@@ -22,15 +22,15 @@ export function runRelease({ controller, decision }: DeployerConfig, unit: UnitS
   const failures = unit.steps.filter(isCertainStepFailure);
   const findings = failures.length > 0 && uninstallsOnFailure(controller?.value) ? warnOfUninstall(unit) : [];
   // A reinstall uninstalls the release before anything can fail, so no failure stops its steps.
-  if (decision?.action === "reinstall") return { decision, findings, getFate: () => undefined };
+  if (decision?.action === "reinstall") return { decision, findings, getTiming: () => undefined };
   // Helm renders the chart and resolves every kind before its first write, so these failures stop all steps.
   if (unit.failsToBuild || failures.some(({ isKindMissing }) => isKindMissing))
-    return { decision, findings, getFate: stopByFailure };
+    return { decision, findings, getTiming: stopByFailure };
   // After a refused write, Helm still applies the other objects, but deletes none.
   return {
     decision,
     findings,
-    getFate: (step) => (failures.length > 0 && step.action === "delete" ? stopByFailure(step) : undefined),
+    getTiming: (step) => (failures.length > 0 && step.action === "delete" ? stopByFailure(step) : undefined),
   };
 }
 
@@ -78,7 +78,7 @@ function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitR
   return {
     decision,
     findings,
-    getFate: (step) =>
+    getTiming: (step) =>
       isCorrected(step) ? undefined : { when: "later", cause: edits.has(step) ? "unreleased" : "not-started" },
   };
 }

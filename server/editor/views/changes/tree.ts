@@ -411,11 +411,11 @@ function buildUnitNode(plan: Plan, { objects }: Plan): readonly OwnershipTreeNod
 
 /** `unitName` is for a row that does not stand below its unit. */
 function buildObjectNode(plan: Plan, planned: PlannedObject, unitName?: string): OwnershipTreeNode {
-  const { object, action, fate, notChecked, differsFromBase } = planned;
+  const { object, action, timing, notChecked, differsFromBase } = planned;
   const { namespace } = getStoredKey(planned);
   // The name comes first, since a long kind would push it out of the view.
   const label = toSanitizedLine([namespace, object.name].filter(Boolean).join("/"));
-  const when = isDeferred(planned) ? "later" : fate?.when === "maybe" ? "maybe" : "";
+  const when = isDeferred(planned) ? "later" : timing?.when === "maybe" ? "maybe" : "";
   const id = getViewObjectId(object);
   return {
     id,

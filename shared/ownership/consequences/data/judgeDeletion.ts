@@ -12,23 +12,23 @@ import { getApiGroup } from "../../../schema/kindNames.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../../schema/resolve.ts";
 import { formatList, pluralize } from "../../../util/text.ts";
-import type { DataEvidence, DataFate, DeletedClaim } from "../../model/data.ts";
+import type { DataEvidence, DataImpact, DeletedClaim } from "../../model/data.ts";
 import { isAuxiliaryKind, nameDataStore } from "./kindNames.ts";
 import { findOperatorModel } from "./operators.ts";
 import { readObjectRetention } from "./retention.ts";
 import { listStorageRequests } from "./storageRequests.ts";
 
-const noData: DataFate = { kind: "none", isCertain: true };
+const noData: DataImpact = { kind: "none", isCertain: true };
 
-export function judgeDeletion(object: Value, evidence: DataEvidence = {}): DataFate {
-  const fate = judgeByEvidence(object, evidence);
+export function judgeDeletion(object: Value, evidence: DataEvidence = {}): DataImpact {
+  const impact = judgeByEvidence(object, evidence);
   const holdsData = findConfiguredAnswer(readObjectKey(object), evidence);
-  if (holdsData === undefined || holdsData === isDataLoss(fate)) return fate;
+  if (holdsData === undefined || holdsData === isDataLoss(impact)) return impact;
   return holdsData ? { kind: "lost", suffix: " (.field-ownership.yaml says that it holds data)" } : { kind: "exempt" };
 }
 
-export function isDataLoss(fate: DataFate): boolean {
-  return fate.kind === "lost" || fate.kind === "atRisk";
+export function isDataLoss(impact: DataImpact): boolean {
+  return impact.kind === "lost" || impact.kind === "atRisk";
 }
 
 /** Whether the object may be judged to hold data once it is read, so that reading it is worth a request. */
@@ -47,8 +47,8 @@ export function toUnreadObject({ apiVersion, kind }: ObjectKey): Value {
 /** Whether the verdict on deleting this object depends on the PersistentVolumeClaims that name it as their owner. */
 export function dependsOnOwnedClaims(object: Value): boolean {
   const key = readObjectKey(object);
-  const knownFate = findOperatorModel(getApiGroup(key.apiVersion), key.kind)?.(object);
-  return isCustomKind(key) && knownFate?.kind !== "none";
+  const knownImpact = findOperatorModel(getApiGroup(key.apiVersion), key.kind)?.(object);
+  return isCustomKind(key) && knownImpact?.kind !== "none";
 }
 
 /**
@@ -75,7 +75,7 @@ export function combineDataKinds(base: DataKindSettings = {}, head: DataKindSett
   return Object.fromEntries(entries);
 }
 
-function judgeByEvidence(writtenObject: Value, { type, claims = [] }: DataEvidence): DataFate {
+function judgeByEvidence(writtenObject: Value, { type, claims = [] }: DataEvidence): DataImpact {
   const key = readObjectKey(writtenObject);
   if (!isCustomKind(key)) return judgeRetainedVolumes(claims) ?? builtInModels.get(key.kind)?.(writtenObject) ?? noData;
   // The garbage collector deletes an owned claim, whatever the spec says.
@@ -92,7 +92,7 @@ function judgeByEvidence(writtenObject: Value, { type, claims = [] }: DataEviden
   return findOperatorModel(getApiGroup(key.apiVersion), key.kind)?.(object) ?? judgeUnknownKind(object);
 }
 
-function judgeRetainedVolumes(claims: readonly DeletedClaim[]): DataFate | undefined {
+function judgeRetainedVolumes(claims: readonly DeletedClaim[]): DataImpact | undefined {
   const volumes = claims.flatMap(({ retainedVolume }) => retainedVolume ?? []);
   if (claims.length === 0 || volumes.length < claims.length) return undefined;
   const reason = pluralize(
@@ -103,7 +103,7 @@ function judgeRetainedVolumes(claims: readonly DeletedClaim[]): DataFate | undef
   return { kind: "retained", reason, isInVolumes: true };
 }
 
-function judgeUnknownKind(object: Value): DataFate {
+function judgeUnknownKind(object: Value): DataImpact {
   if (isAuxiliaryKind(object)) return noData;
   const requests = listStorageRequests(object);
   const store = nameDataStore(object);
@@ -115,7 +115,10 @@ function judgeUnknownKind(object: Value): DataFate {
   return { kind: "retained", reason: `its data is retained by ${retentions[0]?.setting}`, isInVolumes };
 }
 
-const builtInModels: ReadonlyMap<string, (object: Value) => DataFate> = new Map<string, (object: Value) => DataFate>([
+const builtInModels: ReadonlyMap<string, (object: Value) => DataImpact> = new Map<
+  string,
+  (object: Value) => DataImpact
+>([
   ["PersistentVolumeClaim", () => ({ kind: "lost", suffix: " (its data may go too)" })],
   [
     "PersistentVolume",

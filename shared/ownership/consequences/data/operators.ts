@@ -5,15 +5,15 @@
  */
 
 import { hasChildren, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../fieldpath/value.ts";
-import type { DataFate } from "../../model/data.ts";
+import type { DataImpact } from "../../model/data.ts";
 import { readObjectRetention } from "./retention.ts";
 import { listStorageRequests } from "./storageRequests.ts";
 
-type OperatorModel = (object: Value) => DataFate;
+type OperatorModel = (object: Value) => DataImpact;
 
-const noData: DataFate = { kind: "none", isCertain: true };
-const lostClaims: DataFate = { kind: "lost", suffix: " with its PVCs" };
-const retainedClaims: DataFate = { kind: "retained", reason: "its PVCs are retained", isInVolumes: true };
+const noData: DataImpact = { kind: "none", isCertain: true };
+const lostClaims: DataImpact = { kind: "lost", suffix: " with its PVCs" };
+const retainedClaims: DataImpact = { kind: "retained", reason: "its PVCs are retained", isInVolumes: true };
 
 const holdsNothing: OperatorModel = () => noData;
 

@@ -67,7 +67,7 @@ export interface Leftover {
    * apply deletes what the file no longer has, and the other manager's part goes with it. `findLeftovers` lists no
    * such field.
    */
-  readonly fate: "stays" | "adopted" | "migrated" | "dropped";
+  readonly outcome: "stays" | "adopted" | "migrated" | "dropped";
 }
 
 /** All leftovers, by entry. Empty if the live object or the applier is not known. */
@@ -151,7 +151,7 @@ function classifyHolder(
     return applier.with === "helm3" && getReleasedManifest(snapshot) !== undefined ? "own" : undefined;
   const role = getManagerRole(snapshot, entry);
   if (role === "own" || role === "hand") return role;
-  const isTakenOver = getEntryFate(snapshot, entry) !== "stays";
+  const isTakenOver = getEntryOutcome(snapshot, entry) !== "stays";
   return isTakenOver || hasDeployedManifest(snapshot, entry) ? "deployer" : undefined;
 }
 
@@ -175,7 +175,7 @@ export function isNewerThanLastApply(snapshot: Snapshot, { time }: ManagedFields
 }
 
 /** What the next apply does to the fields that only this entry holds and the manifest lacks. */
-export function getEntryFate(snapshot: Snapshot, entry: ManagedFieldsEntry): Leftover["fate"] {
+export function getEntryOutcome(snapshot: Snapshot, entry: ManagedFieldsEntry): Leftover["outcome"] {
   const { applier } = snapshot;
   if (!applier.decided || applier.with !== "server-side") return "stays";
   if (isEntryAdoptedByApplier(snapshot, entry)) return "adopted";
@@ -202,27 +202,27 @@ function toLeftover(
   const path = findOmittedAncestor(context, leaf, owner);
   const value = valueAtPath(live.object, path, type);
   if (value === undefined || value === null || endsInMergeKey(path)) return undefined;
-  const fate = getEntryFate(snapshot, owner);
+  const outcome = getEntryOutcome(snapshot, owner);
   const isInjection = isCertificateInjection(snapshot.object.kind, owner, leaf, row.theirs);
-  if (role === "hand" && fate === "stays" && isInjection) return undefined;
+  if (role === "hand" && outcome === "stays" && isInjection) return undefined;
   const objectAfter = predictObjectAfterApply(snapshot);
   const isInResult =
     objectAfter === undefined || valueAtPath(mergeStringDataIntoData(objectAfter), path, type) !== undefined;
   // A field that the apply deletes without adopting another entry is reported by the rule `removes-field` instead.
-  if (fate !== "adopted" && !isInResult) return undefined;
+  if (outcome !== "adopted" && !isInResult) return undefined;
   // If another entry that is not adopted also owns the field, the field stays, and is reported as that entry's leftover
   // instead.
   const keepers = [...holders.keys()].filter(
-    (other) => other !== owner && has(other.fields, leaf) && getEntryFate(snapshot, other) === "stays",
+    (other) => other !== owner && has(other.fields, leaf) && getEntryOutcome(snapshot, other) === "stays",
   );
-  if (fate !== "stays" && keepers.length > 0) return undefined;
+  if (outcome !== "stays" && keepers.length > 0) return undefined;
   return {
     path,
     live: value,
     role,
     owner,
     otherHolders: keepers.filter((other) => holders.get(other) !== "hand"),
-    fate,
+    outcome,
   };
 }
 
@@ -265,7 +265,8 @@ function wasChosenByOwner(
   // only if the adopted entry owns both.
   if (alias !== undefined)
     return (
-      isMissingFromManifest(context, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays")
+      isMissingFromManifest(context, alias) &&
+      (has(owner.fields, alias) || getEntryOutcome(snapshot, owner) === "stays")
     );
   const mayOwnDefaults = role !== "hand" && owner.operation === "Update" && !ownsLastAppliedAnnotation(owner);
   if (mayOwnDefaults && mayBeEarlierDefault(snapshot, leaf, theirs) && !wasInFiles(snapshot, leaf, theirs))

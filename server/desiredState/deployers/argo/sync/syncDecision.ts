@@ -12,7 +12,7 @@ import type { DeployerConfig, UnitDecision, UnitRun } from "../../deployer.ts";
 import { looksPinned } from "../../sourceFolders.ts";
 import {
   type ApplyStep,
-  type Fate,
+  type ApplyTiming,
   isCertainStepFailure,
   isChange,
   type StepFinding,
@@ -62,7 +62,7 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
   const racedSteps = new Set(
     race === undefined ? [] : tasks.filter(({ role, action }) => role === "removal" && action === "delete"),
   );
-  function getFate(step: ApplyStep): Fate | undefined {
+  function getTiming(step: ApplyStep): ApplyTiming | undefined {
     if (race !== undefined && racedSteps.has(step)) return { when: "maybe", cause: "race", condition: race };
     if (runningSteps.has(step)) return decision?.action === "sync" ? { when: "now", cause: "sync" } : undefined;
     return { when: "never", cause: stoppedSteps.has(step) || step.role === "removal" ? "sync-stopped" : "in-sync" };
@@ -71,10 +71,10 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
   const hookFindings = hookRuns.flatMap(({ step, finding }) =>
     finding && runningSteps.has(step) ? { ...finding, step } : [],
   );
-  const hasStoppedChange = unit.steps.some((step) => isChange(step) && getFate(step)?.cause === "sync-stopped");
+  const hasStoppedChange = unit.steps.some((step) => isChange(step) && getTiming(step)?.cause === "sync-stopped");
   return {
     decision: decision && { ...decision, ...(!hasAutomatedSync(config) && { isManual: true }) },
-    getFate,
+    getTiming,
     hookActions: new Map(hookRuns.map(({ step, action }) => [step, action])),
     findings: [
       ...[...findings, ...hookFindings].map(

@@ -15,7 +15,7 @@ const annotate = (key: string, value: string): object => ({ annotations: { [key]
 
 type Case = readonly [name: string, spec?: object, metadata?: object];
 
-const casesByFate: Readonly<Record<string, readonly Case[]>> = {
+const casesByImpact: Readonly<Record<string, readonly Case[]>> = {
   lost: [
     ["Cluster.postgresql.cnpg.io", { storage: { size: "20Gi" } }],
     ["Database.postgresql.cnpg.io", { databaseReclaimPolicy: "delete" }],
@@ -103,9 +103,9 @@ const casesByFate: Readonly<Record<string, readonly Case[]>> = {
   ],
 };
 
-describe.each(Object.entries(casesByFate))("%s", (fate, cases) => {
+describe.each(Object.entries(casesByImpact))("%s", (impact, cases) => {
   test.each(cases.map(([name, spec = {}, metadata = {}]) => [name, spec, metadata] as const))("%s with %j %j", (name, spec, metadata) => {
-    expect(judgeDeletion(createObject(name, spec, metadata)).kind).toBe(fate);
+    expect(judgeDeletion(createObject(name, spec, metadata)).kind).toBe(impact);
   });
 });
 

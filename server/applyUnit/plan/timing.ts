@@ -1,18 +1,18 @@
 /**
  * Reads and records what becomes of a predicted object. Nothing here touches a finding: `toPlan` words them from the
- * fate.
+ * timing.
  */
-import { type Fate, isChange } from "../../desiredState/deployers/public.ts";
+import { type ApplyTiming, isChange } from "../../desiredState/deployers/public.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 
 /** Whether only a later apply takes the object's action. */
-export function isDeferred({ fate }: PlannedObject): boolean {
-  return fate?.when === "later";
+export function isDeferred({ timing }: PlannedObject): boolean {
+  return timing?.when === "later";
 }
 
 /** Whether a race decides if the object is deleted or replaced. */
-export function isUncertain({ fate }: PlannedObject): boolean {
-  return fate?.when === "maybe";
+export function isUncertain({ timing }: PlannedObject): boolean {
+  return timing?.when === "maybe";
 }
 
 /** Whether the object's failure is certain enough to stop other changes. */
@@ -21,18 +21,22 @@ export function isCertainFailure(object: PlannedObject): boolean {
 }
 
 /**
- * Records an object's fate: whether and when a run of its deployer takes the predicted action. Only an object that
+ * Records an object's timing: whether and when a run of its deployer takes the predicted action. Only an object that
  * changes can be deferred to a later apply. An object that is already deferred keeps the cause that was recorded first.
  */
-export function withFate(object: PlannedObject, fate: Fate | undefined): PlannedObject {
-  if (fate === undefined) return object;
-  if (fate.cause === "in-sync") return leaveAlone(object);
-  if (fate.cause === "sync-stopped") {
+export function withTiming(object: PlannedObject, timing: ApplyTiming | undefined): PlannedObject {
+  if (timing === undefined) return object;
+  if (timing.cause === "in-sync") return leaveAlone(object);
+  if (timing.cause === "sync-stopped") {
     const when = isChange(object) ? "later" : "never";
-    return { ...object, fate: { when, cause: fate.cause }, ...(object.action === "fail" && { isFailureWaived: true }) };
+    return {
+      ...object,
+      timing: { when, cause: timing.cause },
+      ...(object.action === "fail" && { isFailureWaived: true }),
+    };
   }
-  if (fate.when === "now") return { fate, ...object };
-  return fate.when === "later" && (!isChange(object) || isDeferred(object)) ? object : { ...object, fate };
+  if (timing.when === "now") return { timing, ...object };
+  return timing.when === "later" && (!isChange(object) || isDeferred(object)) ? object : { ...object, timing };
 }
 
 /**
@@ -40,26 +44,33 @@ export function withFate(object: PlannedObject, fate: Fate | undefined): Planned
  * later apply would fail on it or would apply an edit that the deployer ignores for now.
  */
 function leaveAlone(object: PlannedObject): PlannedObject {
-  const fate = { when: "later", cause: "in-sync" } as const;
-  if (object.action === "fail") return { ...object, fate, isFailureWaived: true };
-  if (object.comparison?.hasIgnoredEdit) return { ...object, fate, ...(object.hook && { action: "unchanged" }) };
+  const timing = { when: "later", cause: "in-sync" } as const;
+  if (object.action === "fail") return { ...object, timing, isFailureWaived: true };
+  if (object.comparison?.hasIgnoredEdit) return { ...object, timing, ...(object.hook && { action: "unchanged" }) };
   const { restartsPods: _, ...rest } = object;
   const states = rest.states?.before && { states: { ...rest.states, after: rest.states.before } };
   const extent = { conflicts: 0, errors: 0, fields: 0 };
-  return { ...rest, ...states, fate: { ...fate, when: "never" }, action: "unchanged", verdict: "unchanged", extent };
+  return {
+    ...rest,
+    ...states,
+    timing: { ...timing, when: "never" },
+    action: "unchanged",
+    verdict: "unchanged",
+    extent,
+  };
 }
 
 /** Withdraws the prediction for an object, because it rests on something that is not known. */
 export function markUnknown(
   object: PlannedObject,
-  fate: Extract<Fate, { when: "unknown" }>,
+  timing: Extract<ApplyTiming, { when: "unknown" }>,
   reason: string,
   nextStep: string,
 ): PlannedObject {
   const notChecked = { cause: "unknown-input", reason, nextStep } as const;
   return {
     ...object,
-    fate,
+    timing,
     action: "notChecked",
     verdict: "undecided",
     serverMessage: undefined,

@@ -13,21 +13,21 @@ import { findFieldDeployment, isEvidentFor } from "../owners/origin/fieldDeploym
 import { includesEntry, type OriginContext } from "../owners/origin/findOrigin.ts";
 import { findAtomicAncestor } from "../owners/owners.ts";
 import {
-  describeFateOfChange,
-  describeFateOfHotfix,
+  describeOutcomeOfChange,
+  describeOutcomeOfHotfix,
   formatUnitName,
   getOriginActor,
   startSentence,
 } from "./originText.ts";
 import { formatOtherValue } from "./otherValueText.ts";
 
-export interface FateContext extends OriginContext {
+export interface FieldOutcomeContext extends OriginContext {
   /** Whether the open file shows that a value must stay hidden, such as one that was filled in for a placeholder. */
   readonly isPrivateValue?: ((path: FieldPath, value: Value) => boolean) | undefined;
 }
 
 /** Its texts are plain, with names and values from the cluster. */
-export interface FieldFate {
+export interface FieldOutcome {
   /** The origin that decides: the deployer's, or else the writer's own. */
   readonly origin: ValueOrigin;
   /** Set if the origin is the deployer's. */
@@ -40,13 +40,17 @@ export interface FieldFate {
 }
 
 /** `writer` is the origin of the field's value. Undefined if there is no evidence for a sentence or a place. */
-export function describeFieldFate(context: FateContext, writer: ValueOrigin, path: FieldPath): FieldFate | undefined {
+export function describeFieldOutcome(
+  context: FieldOutcomeContext,
+  writer: ValueOrigin,
+  path: FieldPath,
+): FieldOutcome | undefined {
   if (writer.isTrackingMark) return undefined;
   const deployment = findFieldDeployment(context, path, writer.entry);
   const isDeployersOwn = deployment !== undefined && includesEntry(deployment.unit.entries, writer.entry);
-  const fate = deployment && !isDeployersOwn ? describeOtherWriter(context, deployment, writer, path) : undefined;
-  if (fate !== undefined || writer.isDefault) return fate;
-  const clause = isDeployersOwn ? describeUndo(context, deployment) : describeFateOfChange(writer, context.names);
+  const outcome = deployment && !isDeployersOwn ? describeOtherWriter(context, deployment, writer, path) : undefined;
+  if (outcome !== undefined || writer.isDefault) return outcome;
+  const clause = isDeployersOwn ? describeUndo(context, deployment) : describeOutcomeOfChange(writer, context.names);
   return {
     origin: writer,
     deployment: isDeployersOwn ? deployment : undefined,
@@ -55,11 +59,11 @@ export function describeFieldFate(context: FateContext, writer: ValueOrigin, pat
 }
 
 function describeOtherWriter(
-  context: FateContext,
+  context: FieldOutcomeContext,
   deployment: FieldDeployment,
   writer: ValueOrigin,
   path: FieldPath,
-): FieldFate | undefined {
+): FieldOutcome | undefined {
   const { unit, origin, isSent } = deployment;
   const { kind, source, undo, pauseReason } = origin;
   if (!isEvidentFor(deployment, [writer], path)) return undefined;
@@ -76,7 +80,7 @@ function describeOtherWriter(
       : undefined;
   const isHotfix = differsFromDeployed(context, deployment, writer, path);
   if (isHotfix && isSent === true && undo !== undefined) {
-    const clause = describeFateOfHotfix(origin, undo, context.names, formatSentValue(context, deployment, path));
+    const clause = describeOutcomeOfHotfix(origin, undo, context.names, formatSentValue(context, deployment, path));
     const relation = kind === "helmRelease" ? undefined : `deployed by ${name}`;
     return { origin, deployment, relation, sentence: startSentence(clause), isHotfix };
   }
@@ -88,7 +92,7 @@ function describeOtherWriter(
 
 /** Without a record, the order of the writes decides: a deployer leaves the values that it adopts with their creator. */
 function differsFromDeployed(
-  context: FateContext,
+  context: FieldOutcomeContext,
   { unit, isSent, sentValue }: FieldDeployment,
   writer: ValueOrigin,
   path: FieldPath,
@@ -109,7 +113,7 @@ function differsFromDeployed(
 }
 
 function formatSentValue(
-  { live, kind, isPrivateValue }: FateContext,
+  { live, kind, isPrivateValue }: FieldOutcomeContext,
   { sentValue }: FieldDeployment,
   path: FieldPath,
 ): string | undefined {
@@ -126,10 +130,11 @@ function describeUndo(
   change?: string,
 ): string | undefined {
   const { undo } = origin;
-  if (isSent !== undefined || undo === undefined || undo.isCertain) return describeFateOfChange(origin, names, change);
+  if (isSent !== undefined || undo === undefined || undo.isCertain)
+    return describeOutcomeOfChange(origin, names, change);
   const undoIfSent = { ...undo, isCertain: unit.origin.undo?.isCertain === true };
   // A manifest with the same value, as after a rollback, conflicts with nothing.
   const manifestCondition = change === undefined ? "the manifest sets it" : "the manifest has another value";
   const condition = unit.fullRun === "upgrade" ? "the chart sets it" : manifestCondition;
-  return `if ${condition}, ${describeFateOfChange({ ...origin, undo: undoIfSent }, names, change)}`;
+  return `if ${condition}, ${describeOutcomeOfChange({ ...origin, undo: undoIfSent }, names, change)}`;
 }
