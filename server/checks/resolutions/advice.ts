@@ -156,7 +156,7 @@ function needsForce({ options }: Proposal): boolean {
 }
 
 function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean): readonly Intent[] {
-  const { kind, habit, field, authorship } = dispute;
+  const { kind, behavior, field, authorship } = dispute;
   return orderIntents().filter((intent) => {
     if (kind === "extra") return isAvailable(intent);
     if (isLastResort(dispute, intent)) return false;
@@ -164,12 +164,12 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
     if (intent === "leave" && listProposals(dispute, intent)[0]?.leaving === "lookup") return isAvailable(intent);
     // Prefer copying the live value to leaving the field to a person or another deployer, who will not keep it up to
     // date.
-    if (intent === "leave" && ["hand", "former", "deployer"].includes(habit) && isAvailable("take-theirs"))
+    if (intent === "leave" && ["hand", "former", "deployer"].includes(behavior) && isAvailable("take-theirs"))
       return false;
     // Do not advise removing a field that was edited by hand, even if the attempt to copy its live value failed. If a
     // chart has no Helm value that sets the field, it has no Helm value that removes the field either.
     const removes = listProposals(dispute, intent).slice(0, 1).some(isRemoval);
-    if (removes && habit === "hand" && listProposals(dispute, "take-theirs").length > 0) return false;
+    if (removes && behavior === "hand" && listProposals(dispute, "take-theirs").length > 0) return false;
     // A merge that only respells keeps all of the user's values, as force does, and lasts. So it takes force's place.
     if (mergesOnlyNotation(dispute) && isAvailable("merge")) return intent !== "keep-mine" && isAvailable(intent);
     if (intent === "take-theirs" && (keepsMoving(dispute) || isAvailable("merge"))) return false;
@@ -183,8 +183,8 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
 
 /** Whether a copy of the live value is out of date at its manager's next write. */
 function keepsMoving(dispute: Dispute): boolean {
-  const { habit, field } = dispute;
-  return habit === "rewrites" && (!hasChildren(field.sent) || isSpecificToLiveObject(dispute));
+  const { behavior, field } = dispute;
+  return behavior === "rewrites" && (!hasChildren(field.sent) || isSpecificToLiveObject(dispute));
 }
 
 function describeProposal(speech: Speech, proposal: Proposal): Advice {
@@ -300,7 +300,7 @@ function adviseTakeOver({ dispute: { snapshot, kind }, isRecommended }: Speech, 
  * simulated, so it is left to a guide. `stated` holds the intents that the advice already names.
  */
 function describeObstacles({ dispute, failures }: Speech, stated: readonly Intent[]): readonly Sentence[] {
-  const { snapshot, kind, field, habit } = dispute;
+  const { snapshot, kind, field, behavior } = dispute;
   // No field is left to its writer here, so nothing needs to explain why it cannot be.
   if (kind === "excluded") return [];
   const ownerNames = getDisputeWords(dispute).owners;
@@ -317,9 +317,9 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   const reconfiguration = composeAdvice(`It changes back if ${ownerNames} writes it again`, guide);
   // Both intents, copying the live value and leaving the field to the controller, would drop the user's edit. So also
   // point to the guide on reconfiguring the controller.
-  const mayWriteAgain = habit === "unknown" && areControllers(snapshot, field.managers);
+  const mayWriteAgain = behavior === "unknown" && areControllers(snapshot, field.managers);
   const dropsEdit = kind === "overwrite" && mayWriteAgain && dispute.authorship.hasOwnEdit;
-  if (stated.includes("leave") && habit === "unknown" && mayBeWrittenByJob(snapshot, field))
+  if (stated.includes("leave") && behavior === "unknown" && mayBeWrittenByJob(snapshot, field))
     return ["If a Job writes it, such as a hook of the chart, only leaving it ends the conflict"];
   if (stated.includes("leave")) return dropsEdit ? [reconfiguration] : [];
   if (kind === "overwrite" && isSecretData(snapshot, field.path)) return [pointToGuide("rules/takes-over")];
@@ -331,13 +331,13 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   // That a Secret's value is not copied needs no mention.
   const refusal = snapshot.object.kind === "Secret" ? undefined : explainRefusedProposal(dispute, "take-theirs");
   const writingFailure = failures?.get("take-theirs") ?? refusal;
-  if (habit !== "rewrites" && writingFailure !== undefined)
+  if (behavior !== "rewrites" && writingFailure !== undefined)
     return [`No safe edit was found to keep the live value: ${writingFailure}`];
   if (mayWriteAgain && !hasChildren(field.sent)) return [reconfiguration];
   // A copy of a released image is stale at the next release, and would then roll that one back.
   if (stated.includes("take-theirs") && !dispute.authorship.hasOwnEdit && isImageSetAtRelease(field))
     return ["If a pipeline sets it, copy it before each apply, with kubectl ownership fix --keep-live image --write"];
-  if (habit !== "rewrites") return [];
+  if (behavior !== "rewrites") return [];
   const leavingFailure = failures?.get("leave");
   if (isRuntimePlaceholder(snapshot, field) && snapshot.policy?.release && judgeDisputedRemoval(dispute).need)
     return [`The ${snapshot.object.kind} can't be created without this placeholder`, guide];
@@ -385,10 +385,10 @@ function mentionFormerName(dispute: Dispute): readonly string[] {
  * Mentions that an older entry of the file's own applier also owns the field, because the server's conflict error then
  * lists that manager too.
  */
-function mentionOwnOldEntry({ snapshot, kind, field, habit }: Dispute): readonly string[] {
+function mentionOwnOldEntry({ snapshot, kind, field, behavior }: Dispute): readonly string[] {
   const isShared =
     kind === "conflict" &&
-    habit !== "former" &&
+    behavior !== "former" &&
     field.managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner));
   return isShared ? ["An older managedFields entry of this file owns it too"] : [];
 }

@@ -38,7 +38,7 @@ import { isInjectedValue } from "../rules/advice/force.ts";
 import { isRetirable } from "../rules/retirement/planRetirement.ts";
 import { findDisputedKey, isNewInFile } from "../rules/validity/changedKeys.ts";
 import { findDisputeSubject } from "./disputeSubject.ts";
-import type { Dispute, WriterHabit } from "./model.ts";
+import type { Dispute, WriterBehavior } from "./model.ts";
 
 /** The dispute that `checkSnapshot` has found behind a finding. */
 export function findDispute(
@@ -86,18 +86,18 @@ const getDisputeCache = memoize(
 );
 
 /** Completes a dispute with who changed its field, and how the field's other managers behave. */
-export function createDispute(subject: Omit<Dispute, "authorship" | "habit" | "respellings">): Dispute {
+export function createDispute(subject: Omit<Dispute, "authorship" | "behavior" | "respellings">): Dispute {
   const { snapshot, kind, field } = subject;
   const authorship = kind === "changed-key" ? findKeyAuthorship(snapshot, field) : findAuthorship(snapshot, field);
-  const habit = findWriterHabit(snapshot, field);
+  const behavior = findWriterBehavior(snapshot, field);
   // A notation matters only where it fails the apply, and would do so again after force.
-  const mayRecur = kind === "conflict" && habit !== "hand" && habit !== "former";
+  const mayRecur = kind === "conflict" && behavior !== "hand" && behavior !== "former";
   const respellings = mayRecur ? listRespellings(snapshot, field, field.sent) : [];
   if (respellings.length === 0 || listFieldHunks(snapshot, field).length === 0)
-    return { ...subject, authorship, habit, respellings: [] };
+    return { ...subject, authorship, behavior, respellings: [] };
   const changedBy = authorship.changedBy === "me" ? "both-apart" : authorship.changedBy;
   const merged = authorship.merged && withLiveNotation(snapshot, field, authorship.merged);
-  return { ...subject, authorship: { ...authorship, changedBy, merged }, habit, respellings };
+  return { ...subject, authorship: { ...authorship, changedBy, merged }, behavior, respellings };
 }
 
 /** If the user has changed an item's key, its base is at the live item's path, and none is at the file's. */
@@ -114,7 +114,7 @@ export function mergesOnlyNotation({ snapshot, field, authorship: { merged }, re
   return isStoredAs(snapshot, field.path, field.sent, merged);
 }
 
-function findWriterHabit(snapshot: Snapshot, field: FieldConflict): WriterHabit {
+function findWriterBehavior(snapshot: Snapshot, field: FieldConflict): WriterBehavior {
   const { path, managers } = field;
   const isFilled = willBeFilled(snapshot, field);
   // A deployer that has stopped may own a field that the cluster fills.
@@ -148,7 +148,7 @@ export function findUnownedWriterName({ zeroScalerName }: Snapshot, field: Field
  * map, a change in an earlier commit counts too, since no surface shows all its values. A recommendation never does.
  */
 export function dropsOwnEdit(
-  { snapshot, kind, field, leftovers, authorship, habit }: Dispute,
+  { snapshot, kind, field, leftovers, authorship, behavior }: Dispute,
   intent: Intent,
   isRecommended: boolean,
 ): boolean {
@@ -165,7 +165,7 @@ export function dropsOwnEdit(
   if (kind === "changed-key" && isNewInFile(snapshot, field.path)) return true;
   if (keepsOwnItems(snapshot, field)) return false;
   // An outdated export holds a value that this manager wrote earlier, which only looks like an edit.
-  if (habit === "rewrites" && isOutdatedExport(snapshot)) return false;
+  if (behavior === "rewrites" && isOutdatedExport(snapshot)) return false;
   return authorship.hasOwnEdit || (isCollection(field.sent) && hasOwnChange(snapshot, field));
 }
 

@@ -56,7 +56,7 @@ const maxNameLength = 32;
 
 /** Memoized, since the advice and every offer of a dispute need them. */
 export const getDisputeWords: (dispute: Dispute) => DisputeWords = memoize((dispute) => {
-  const { snapshot, field, leftovers, habit } = dispute;
+  const { snapshot, field, leftovers, behavior } = dispute;
   const others = field.managers.filter((owner) => getManagerRole(snapshot, owner) !== "own");
   const names = others.length === 0 ? findUnownedWriterName(snapshot, field) : formatOwnerNames(snapshot, others);
   const managers = names && truncate(names, maxNameLength);
@@ -70,8 +70,8 @@ export const getDisputeWords: (dispute: Dispute) => DisputeWords = memoize((disp
     ...formatScalars(dispute),
     ...formatItems(dispute),
     respelled: nameRespellings(dispute),
-    forNow: habit === "rewrites" ? ", for now" : "",
-    untilNextWrite: habit === "rewrites" ? `, until the next write by ${managers ?? "them"}` : "",
+    forNow: behavior === "rewrites" ? ", for now" : "",
+    untilNextWrite: behavior === "rewrites" ? `, until the next write by ${managers ?? "them"}` : "",
   };
 });
 

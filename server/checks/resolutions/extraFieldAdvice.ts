@@ -30,7 +30,7 @@ import { adviseOnUndoneRestart } from "./undoneRestart.ts";
 
 /** Words the advice for an `extra` dispute. `proposals` holds the recommended proposal alone, or else all choices. */
 export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Proposal[]): Advice {
-  const { snapshot, leftovers, habit } = dispute;
+  const { snapshot, leftovers, behavior } = dispute;
   const restartAdvice = adviseOnUndoneRestart(dispute);
   if (restartAdvice !== undefined) return composeAdvice(restartAdvice);
   const { purpose, instruction } = describeAddingFields(dispute);
@@ -54,7 +54,7 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
     return composeAdvice(displacedNames === undefined ? addAdvice : `${addAdvice}, in place of ${displacedNames}`);
   }
   if (leftovers.some(({ outcome }) => outcome !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));
-  if (habit === "hand" || leftovers[0]?.role === "copy") {
+  if (behavior === "hand" || leftovers[0]?.role === "copy") {
     const { advice, command } = adviseOn(findProposal("keep-mine"));
     return { ...composeAdvice(advice, keepAdvice), command };
   }

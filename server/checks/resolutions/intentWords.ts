@@ -150,8 +150,8 @@ const wordsByAction = {
   }),
 
   "take-theirs: copy": ({ values, lines, lostItems, forNow, untilNextWrite }, dispute) => {
-    const { snapshot, kind, habit, authorship } = dispute;
-    const isPlainHandEdit = habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit;
+    const { snapshot, kind, behavior, authorship } = dispute;
+    const isPlainHandEdit = behavior === "hand" && kind === "conflict" && !authorship.hasOwnEdit;
     const copied = values?.live ?? (lines && (lines.mine ? "text" : lines.theirsQuoted)) ?? "value";
     const place = isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file";
     return {
@@ -167,7 +167,7 @@ const wordsByAction = {
         effect: `Copies the live ${copied} into your files${mentionKeptItems(lostItems)}${mentionReplacedFields(dispute)}${untilNextWrite}`,
         purpose: isPlainHandEdit ? "keep it" : "keep the live value",
         // The advice for an ignore rule already has the words "to keep the live value".
-        ...(habit !== "hand" && isLeftByIgnoreRule(dispute) && { purposeBesideLeaving: "take this value once" }),
+        ...(behavior !== "hand" && isLeftByIgnoreRule(dispute) && { purposeBesideLeaving: "take this value once" }),
         instruction: isPlainHandEdit ? "use the live value" : place,
         edit: (names) => describeCopy(names) + mentionReplacedFields(dispute),
       },
@@ -377,17 +377,17 @@ const harmlessForceEffects: Readonly<Record<HarmlessForce, string>> = {
 };
 
 /** Follows "leave it". A command such as `kubectl edit` looks after nothing, so a field cannot be left to it. */
-function nameKeeper({ managers = "them" }: DisputeWords, { habit }: Dispute): string {
-  return habit === "hand" ? "as it is in the cluster" : `to ${managers}`;
+function nameKeeper({ managers = "them" }: DisputeWords, { behavior }: Dispute): string {
+  return behavior === "hand" ? "as it is in the cluster" : `to ${managers}`;
 }
 
-function describePurposeOfLeaving({ owners }: DisputeWords, { habit }: Dispute): string {
-  return habit === "hand" ? "stop managing it" : `leave it to ${owners}`;
+function describePurposeOfLeaving({ owners }: DisputeWords, { behavior }: Dispute): string {
+  return behavior === "hand" ? "stop managing it" : `leave it to ${owners}`;
 }
 
-function describePurposeOfForce({ authorship, habit }: Dispute): string {
+function describePurposeOfForce({ authorship, behavior }: Dispute): string {
   if (authorship.changedBy === "me" || authorship.hasOwnEdit) return "keep your change";
-  return habit === "hand" ? "undo that edit" : "overwrite it";
+  return behavior === "hand" ? "undo that edit" : "overwrite it";
 }
 
 function describeRemovalFromCluster(

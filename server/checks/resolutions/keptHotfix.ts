@@ -12,9 +12,9 @@ import { findHarmOfCommands, listLiveChanges, planCommands, withCommands } from 
 
 /** The fields that a choice copies from an edit by hand. A forced apply takes a changed field from its managers anyway. */
 function listKeptPaths({ dispute, proposal }: DisputeChoice): readonly FieldPath[] {
-  const { snapshot, kind, field, habit, possibleSnapshots } = dispute;
+  const { snapshot, kind, field, behavior, possibleSnapshots } = dispute;
   const { applier } = snapshot;
-  if (habit !== "hand" || possibleSnapshots || proposal.intent === "keep-mine" || proposal.writes === undefined)
+  if (behavior !== "hand" || possibleSnapshots || proposal.intent === "keep-mine" || proposal.writes === undefined)
     return [];
   if (!applier.decided || applier.with !== "server-side" || applier.force === true) return [];
   if (proposal.options?.some((option) => option.kind === "force")) return proposal.coupled ?? [];

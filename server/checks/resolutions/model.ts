@@ -35,7 +35,7 @@ export interface Dispute {
    */
   readonly leftovers: readonly Leftover[];
   readonly authorship: Authorship;
-  readonly habit: WriterHabit;
+  readonly behavior: WriterBehavior;
   /**
    * The values that a program has only written in another notation, in a conflicting list or map that has real
    * differences too. Their paths start at the field. `authorship` counts them as changes of that program.
@@ -48,7 +48,7 @@ export interface Dispute {
  * they are manual edits. `former`: they deployed this manifest before. `deployer`: they may still deploy it. `unknown`:
  * any other program, whatever its name.
  */
-export type WriterHabit = "rewrites" | "hand" | "former" | "deployer" | "unknown";
+export type WriterBehavior = "rewrites" | "hand" | "former" | "deployer" | "unknown";
 
 export interface Proposal {
   readonly intent: Intent;

@@ -57,7 +57,7 @@ import { findDisputedKey, getItemToKeep } from "../rules/validity/changedKeys.ts
 import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
 import { isSuppliedByCluster } from "./leaveField.ts";
-import type { ApplyOption, Dispute, Proposal, WriterHabit } from "./model.ts";
+import type { ApplyOption, Dispute, Proposal, WriterBehavior } from "./model.ts";
 import { judgeRemoval, type Removability } from "./removability.ts";
 import { concernsRemoval } from "./removal.ts";
 import { keepPolicyInstruction, listFellowPlaceholders, needsSecretKeyInFile } from "./secretPlaceholders.ts";
@@ -103,13 +103,13 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
 }
 
 /** Undefined unless a program has taken the field, since force ends any other conflict over it. */
-function explainHelmMetadata({ snapshot, habit }: Dispute): string | undefined {
-  if (!isProgramHabit(habit)) return undefined;
+function explainHelmMetadata({ snapshot, behavior }: Dispute): string | undefined {
+  if (!isProgramBehavior(behavior)) return undefined;
   return `Helm always sets it, so one of the two must give up this ${snapshot.object.kind}: ${keepPolicyInstruction}, then take it out of the chart`;
 }
 
-function isProgramHabit(habit: WriterHabit): boolean {
-  return habit === "rewrites" || habit === "unknown";
+function isProgramBehavior(behavior: WriterBehavior): boolean {
+  return behavior === "rewrites" || behavior === "unknown";
 }
 
 /** Whether a proposal only writes values, or is a removal that works with each tool. Any other step depends on the tool. */
@@ -330,9 +330,9 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
  * placeholder: pods may need that key before its program has filled it in.
  */
 function addCreatingOnly(dispute: Dispute, others: readonly Steps[]): readonly Steps[] {
-  const { snapshot, field, habit } = dispute;
+  const { snapshot, field, behavior } = dispute;
   const annotation = snapshot.policy?.advice?.createOnlyAnnotation;
-  if (annotation === undefined || !isProgramHabit(habit) || field.managers.length === 0) return others;
+  if (annotation === undefined || !isProgramBehavior(behavior) || field.managers.length === 0) return others;
   const isNeeded = others.length === 0 || (others[0]?.leaving === "removal" && needsSecretKeyInFile(dispute));
   if (!isNeeded) return others;
   // The annotation would stop the user's pending edits of other fields too.
@@ -362,7 +362,7 @@ function proposeLeaving(dispute: Dispute): readonly Steps[] {
  * 3 delete a field that they sent before, even if another manager owns it now.
  */
 function proposeLeavingField(dispute: Dispute): readonly Steps[] {
-  const { snapshot, field, habit } = dispute;
+  const { snapshot, field, behavior } = dispute;
   const { applier, policy } = snapshot;
   const { path, managers, live } = field;
   if (live === undefined || !applier.decided) return [];
@@ -381,10 +381,10 @@ function proposeLeavingField(dispute: Dispute): readonly Steps[] {
   if (
     isInjectedCertificate(snapshot, path) &&
     !includesKnownInjector(managers) &&
-    canBeLookedUp(snapshot, field, habit)
+    canBeLookedUp(snapshot, field, behavior)
   )
     return [{ leaving: "lookup" }];
-  if (!isRemovable) return canBeLookedUp(snapshot, field, habit) ? [{ leaving: "lookup" }] : [];
+  if (!isRemovable) return canBeLookedUp(snapshot, field, behavior) ? [{ leaving: "lookup" }] : [];
   if (loss?.isPreventable) return proposeRemoval(dispute);
   return loss?.refill === undefined ? [] : [{ leaving: "removal", resetsOnce: true }];
 }
@@ -429,17 +429,22 @@ export function explainRemovalObstacle(dispute: Dispute): string | undefined {
 function canBeLookedUp(
   { renderFacts, object }: Snapshot,
   { sent, live }: FieldConflict,
-  habit: Dispute["habit"],
+  behavior: Dispute["behavior"],
 ): boolean {
-  if (renderFacts?.mayUseLookup !== true || object.kind === "Secret" || habit === "former" || habit === "deployer")
+  if (
+    renderFacts?.mayUseLookup !== true ||
+    object.kind === "Secret" ||
+    behavior === "former" ||
+    behavior === "deployer"
+  )
     return false;
-  if (!isMap(sent) || !isMap(live)) return !isCollection(sent) && habit !== "hand";
+  if (!isMap(sent) || !isMap(live)) return !isCollection(sent) && behavior !== "hand";
   const keepsOwnKeys = [...sent].every(([key, value]) => live.has(key) && !isCollection(value));
-  return keepsOwnKeys && (sent.size === live.size || habit !== "hand");
+  return keepsOwnKeys && (sent.size === live.size || behavior !== "hand");
 }
 
-function proposeTakeOver({ snapshot, kind, field, habit }: Dispute): readonly Steps[] {
-  const retirement = kind === "conflict" && habit === "former" ? planConflictRetirement(snapshot, field) : undefined;
+function proposeTakeOver({ snapshot, kind, field, behavior }: Dispute): readonly Steps[] {
+  const retirement = kind === "conflict" && behavior === "former" ? planConflictRetirement(snapshot, field) : undefined;
   return retirement === undefined ? [] : [{ liveChange: { kind: "retire", entries: retirement.entries } }];
 }
 
@@ -482,9 +487,9 @@ function proposeLiveRemoval({ snapshot, leftovers }: Dispute): readonly Steps[] 
  * undoes that edit, even if someone repeats it. Returns undefined for a server-side apply without force, which would
  * conflict on the field instead.
  */
-function findDefaultToWrite({ snapshot, leftovers, habit, field: { path } }: Dispute): FieldValueWrite | undefined {
+function findDefaultToWrite({ snapshot, leftovers, behavior, field: { path } }: Dispute): FieldValueWrite | undefined {
   const { applier } = snapshot;
-  if (habit !== "hand" || leftovers.length > 1 || path.at(-1)?.kind !== "field") return undefined;
+  if (behavior !== "hand" || leftovers.length > 1 || path.at(-1)?.kind !== "field") return undefined;
   if (!applier.decided || (applier.with === "server-side" && applier.force !== true)) return undefined;
   const fieldDefault = findDefaultOfLiveField(snapshot, path);
   if (typeof fieldDefault === "string" || isCollection(fieldDefault.value)) return undefined;

@@ -1,5 +1,5 @@
 /**
- * Recommends one of a dispute's resolutions by who changed the field and by the other manager's habit.
+ * Recommends one of a dispute's resolutions by who changed the field and by the other manager's behavior.
  * Invariants: nothing is recommended unless the evidence decides. No recommendation loses an edit of the user's,
  * overwrites a Secret's value, deletes a claim or may widen access.
  */
@@ -109,7 +109,7 @@ function doesDamage(dispute: Dispute, intent: Intent): boolean {
  * Empty if the user must choose.
  */
 function listDecidedIntents(dispute: Dispute): readonly Intent[] {
-  const { snapshot, kind, field, authorship, habit } = dispute;
+  const { snapshot, kind, field, authorship, behavior } = dispute;
   if (kind === "lost-item") return ["keep-mine"];
   if (kind === "changed-key") {
     const path = findChangedKey(snapshot, field.path)?.liveItem.path;
@@ -121,7 +121,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (kind === "excluded" && field.managers.length === 0) return ["keep-mine"];
   // The user has taken a field out of the file, and a controller has replaced all that they had set in it.
   if (dispute.leftovers[0]?.outcome === "dropped")
-    return habit === "rewrites" && !dropsOwnEdit(dispute, "leave", false) ? ["leave"] : [];
+    return behavior === "rewrites" && !dropsOwnEdit(dispute, "leave", false) ? ["leave"] : [];
   if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (needsUsersJudgement(dispute)) return [];
   const harmlessForce = findHarmlessForce(dispute);
@@ -140,7 +140,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (kind === "conflict" && mayBeUpgrade && areChartCrdInstallers(snapshot, field.managers)) return ["keep-mine"];
   switch (authorship.changedBy) {
     case "me":
-      if (habit === "rewrites" && !hasChildren(field.sent)) return [];
+      if (behavior === "rewrites" && !hasChildren(field.sent)) return [];
       return hasStoppedDeploying(dispute) || field.managers.every((owner) => isAnonymous(snapshot, owner))
         ? ["take-over", "keep-mine"]
         : ["keep-mine"];
@@ -159,7 +159,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
       if (hasStoppedDeploying(dispute)) return ["take-over", "keep-mine"];
       // A manager that keeps rewriting the field would replace any value in the file. So recommend leaving the field to
       // that manager, unless the user would lose an edit or their own list items.
-      return habit === "rewrites" && !mayDropOwnEdit(dispute) && !holdsOwnItems(dispute) ? ["leave"] : [];
+      return behavior === "rewrites" && !mayDropOwnEdit(dispute) && !holdsOwnItems(dispute) ? ["leave"] : [];
   }
 }
 
@@ -169,8 +169,10 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
  * its own spelling takes the field back.
  */
 function mayRestoreSpelling(dispute: Dispute): boolean {
-  const { snapshot, habit } = dispute;
-  return isAppliedByOthers(dispute) || (habit !== "hand" && habit !== "former" && !isBuiltInKind(snapshot.object));
+  const { snapshot, behavior } = dispute;
+  return (
+    isAppliedByOthers(dispute) || (behavior !== "hand" && behavior !== "former" && !isBuiltInKind(snapshot.object))
+  );
 }
 
 function isAppliedByOthers({ field }: Dispute): boolean {
@@ -197,7 +199,7 @@ function needsUsersJudgement(dispute: Dispute): boolean {
  * the conflict. It knows nothing of the apply's other conflicts.
  */
 export const findHarmlessForce: (dispute: Dispute) => HarmlessForce | undefined = memoize((dispute) => {
-  if (dispute.kind !== "conflict" || dispute.habit === "rewrites") return undefined;
+  if (dispute.kind !== "conflict" || dispute.behavior === "rewrites") return undefined;
   if (listProposals(dispute, "keep-mine")[0]?.liveChange?.kind === "free") return undefined;
   const reason = findReasonToForce(dispute);
   if (reason === undefined || needsUsersJudgement(dispute) || findAdoption(dispute) !== undefined) return undefined;
@@ -229,13 +231,13 @@ export function mayDropOwnEdit({ snapshot, field, authorship }: Dispute): boolea
 }
 
 function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
-  const { kind, field, habit } = dispute;
+  const { kind, field, behavior } = dispute;
   const onlyAdds = holdsOwnItems(dispute) && !isSpecificToLiveObject(dispute) && onlyAddsTo(field.sent, field.live);
   // A program may change its items again. After a conflict the user sees that, but an overwrite would put the copied
   // ones back without a word.
-  if (habit === "unknown") return kind === "conflict" && onlyAdds ? ["take-theirs"] : [];
+  if (behavior === "unknown") return kind === "conflict" && onlyAdds ? ["take-theirs"] : [];
   // A copy of a value that a program keeps changing would not last.
-  return habit === "rewrites" && !onlyAdds ? ["leave"] : [];
+  return behavior === "rewrites" && !onlyAdds ? ["leave"] : [];
 }
 
 function holdsOwnItems({ snapshot, field }: Dispute): boolean {
@@ -255,9 +257,9 @@ export function isSpecificToLiveObject({ snapshot, field }: Dispute): boolean {
  * Whether the former deployers have stopped deploying this object. This requires that none of their apply units (such
  * as a Helm release) is still installed, and that no former deployer wrote after the current applier's last write.
  */
-function hasStoppedDeploying({ snapshot, field: { managers }, habit, authorship }: Dispute): boolean {
+function hasStoppedDeploying({ snapshot, field: { managers }, behavior, authorship }: Dispute): boolean {
   const { live, applier, otherUnits = [] } = snapshot;
-  if (habit !== "former" || live.state !== "live" || !applier.decided) return false;
+  if (behavior !== "former" || live.state !== "live" || !applier.decided) return false;
   const lastOwnWrite = findCurrentEntry(snapshot)?.time;
   return managers.every((owner) => {
     const { role, kind, isGuess } = classifyManager(snapshot, owner);

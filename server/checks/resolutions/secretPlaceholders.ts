@@ -13,10 +13,10 @@ import { isSecretData } from "../rules/advice/secrets.ts";
 import type { Dispute } from "./model.ts";
 
 /** Lists the other placeholders that the same managers have filled in. Undefined if the disputed field is none. */
-export function listFellowPlaceholders({ snapshot, field, habit }: Dispute): readonly FieldPath[] | undefined {
+export function listFellowPlaceholders({ snapshot, field, behavior }: Dispute): readonly FieldPath[] | undefined {
   const isPlaceholder = (conflict: FieldConflict): boolean =>
     isSecretData(snapshot, conflict.path) && isRuntimePlaceholder(snapshot, conflict);
-  if (habit !== "rewrites" || !isPlaceholder(field)) return undefined;
+  if (behavior !== "rewrites" || !isPlaceholder(field)) return undefined;
   return listContestedFields(snapshot)
     .filter((other) => isPlaceholder(other) && !equalPaths(other.path, field.path))
     .filter(({ managers }) => managers.length > 0 && managers.every((owner) => field.managers.includes(owner)))
@@ -34,6 +34,6 @@ export function planKeepingObject(snapshot: Snapshot): AdvisedCommand | undefine
 export const keepPolicyInstruction = 'annotate the live object with "helm.sh/resource-policy: keep"';
 
 /** A new cluster gets a Secret without a key that was left to others, and only one that rewrites it will fill it in. */
-export function needsSecretKeyInFile({ snapshot, field, habit }: Dispute): boolean {
-  return habit !== "rewrites" && isSecretData(snapshot, field.path) && isTruthy(field.sent);
+export function needsSecretKeyInFile({ snapshot, field, behavior }: Dispute): boolean {
+  return behavior !== "rewrites" && isSecretData(snapshot, field.path) && isTruthy(field.sent);
 }

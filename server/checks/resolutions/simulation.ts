@@ -264,10 +264,10 @@ function toNextSnapshot(snapshot: Snapshot, applied: Snapshot, state: ObjectStat
 }
 
 /** Whether nothing suggests that the other manager writes again: it was an edit by hand, or a deployer that has retired. */
-export function looksLikeSingleWrite({ snapshot, field, habit, authorship }: Dispute): boolean {
-  if (habit === "hand") return !isImageSetAtRelease(field);
+export function looksLikeSingleWrite({ snapshot, field, behavior, authorship }: Dispute): boolean {
+  if (behavior === "hand") return !isImageSetAtRelease(field);
   const isStillActive = field.managers.some((owner) => isSecondDeployer(snapshot, owner));
-  return habit === "former" && authorship.changedBy !== "them" && !isStillActive;
+  return behavior === "former" && authorship.changedBy !== "them" && !isStillActive;
 }
 
 function playNextApply(dispute: Dispute, sequel: Sequel): NextApply {

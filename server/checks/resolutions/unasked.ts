@@ -53,10 +53,10 @@ export function chooseForUnowned(dispute: Dispute, isUnowned: boolean): Intent |
 }
 
 function findIntentThatKeepsItems(dispute: Dispute): Intent | undefined {
-  const { field, authorship, habit } = dispute;
+  const { field, authorship, behavior } = dispute;
   const recommended = recommendEdit(dispute);
   if (recommended === "merge" || recommended === "take-theirs") return recommended;
-  if (authorship.changedBy !== "unknown" || authorship.hasOwnEdit || habit === "hand") return undefined;
+  if (authorship.changedBy !== "unknown" || authorship.hasOwnEdit || behavior === "hand") return undefined;
   return (["merge", "take-theirs"] as const).find((intent) => {
     const value = listProposals(dispute, intent)[0]?.writes?.[0]?.value;
     return isCollection(value) && onlyAddsTo(field.sent, value);

@@ -38,7 +38,7 @@ export function mayWidenAccessIfRemoved(snapshot: Snapshot, field: FieldToLeave)
 
 /** Lists how a proposal changes the live object if the user's value wins, and otherwise what the files stand for. */
 function listChanges(dispute: Dispute, proposal: Proposal): readonly DifferingField[] {
-  const { snapshot, kind, field, leftovers, habit } = dispute;
+  const { snapshot, kind, field, leftovers, behavior } = dispute;
   const { intent, writes = [], displaced = [], leaving, liveChange } = proposal;
   const { path, sent, live } = field;
   const changeFile = (at: DifferingField["path"], after: Value | undefined): DifferingField => ({
@@ -63,12 +63,12 @@ function listChanges(dispute: Dispute, proposal: Proposal): readonly DifferingFi
     ...writes.map((write) => changeFile(write.path, write.value)),
     ...displaced.map((other) => changeFile(other, undefined)),
     ...(intent === "merge" ? [{ path, before: live, after: sent }] : []),
-    ...(leaving === "removal" && habit !== "rewrites" ? [changeFile(path, undefined)] : []),
+    ...(leaving === "removal" && behavior !== "rewrites" ? [changeFile(path, undefined)] : []),
   ];
 }
 
 /** For any access rule, also a route or a selector: two changes are combined, or a restriction leaves the files. */
-function mayLoosenRule({ snapshot, field, habit }: Dispute, { intent, leaving }: Proposal): boolean {
+function mayLoosenRule({ snapshot, field, behavior }: Dispute, { intent, leaving }: Proposal): boolean {
   const { path, sent, live } = field;
   const object = snapshot.object.value;
   if (intent === "keep-mine" || intent === "take-over" || !differsInAccessRules(object, path, sent, live)) return false;
@@ -78,5 +78,5 @@ function mayLoosenRule({ snapshot, field, habit }: Dispute, { intent, leaving }:
   if (describeLiftedRestrictions(object, { path, before: sent, after: written }).length > 0) return true;
   // A new cluster gets the object without the removed field, and only a manager that rewrites it is known to fill it in.
   const isSet = isCollection(sent) ? hasChildren(sent) : (sent ?? "") !== "";
-  return written === undefined && isSet && habit !== "rewrites";
+  return written === undefined && isSet && behavior !== "rewrites";
 }

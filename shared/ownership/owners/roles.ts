@@ -100,8 +100,8 @@ const getClassifier = memoize((context: RoleContext) =>
 
 function computeClassification(context: RoleContext, entry: ManagerEntry): ManagerClassification {
   const { applier, names } = context;
-  const habits = findKnownManager(entry) ?? unknownHabits;
-  if (applier !== undefined && isEntryOfApplier({ applier, names }, entry)) return { ...habits, role: "own" };
+  const behavior = findKnownManager(entry) ?? unknownBehavior;
+  if (applier !== undefined && isEntryOfApplier({ applier, names }, entry)) return { ...behavior, role: "own" };
   const configuredRole = findConfiguredRole(entry.manager, names);
   const judgement: Judgement =
     configuredRole === undefined
@@ -110,10 +110,10 @@ function computeClassification(context: RoleContext, entry: ManagerEntry): Manag
   const { role, text: evidence, isGuess } = judgement;
   // Normally the manager keeps the behaviour that the manager table lists for it. The role's default behaviour is used
   // instead if the role contradicts the table, and the user configured the role or the manager is an identified tool.
-  const keepsHabits = role === rolesByKind[habits.kind] || (configuredRole === undefined && !isIdentified(entry));
-  const kind = judgement.kind ?? (keepsHabits ? undefined : defaultKindsByRole[role]);
+  const keepsBehavior = role === rolesByKind[behavior.kind] || (configuredRole === undefined && !isIdentified(entry));
+  const kind = judgement.kind ?? (keepsBehavior ? undefined : defaultKindsByRole[role]);
   return {
-    ...(kind === undefined ? habits : { kind, revertsChanges: getRevertBehavior(kind) }),
+    ...(kind === undefined ? behavior : { kind, revertsChanges: getRevertBehavior(kind) }),
     role,
     evidence,
     isGuess,
@@ -142,7 +142,7 @@ export function areAllAutomaticWriters(context: RoleContext, managers: readonly 
   );
 }
 
-const unknownHabits: KnownManager = { kind: "program", revertsChanges: "maybe" };
+const unknownBehavior: KnownManager = { kind: "program", revertsChanges: "maybe" };
 
 const rolesByKind: Readonly<Record<ManagerKind, ConfigurableRole>> = {
   hand: "hand",
@@ -184,9 +184,9 @@ function judgeEntry(context: RoleContext, entry: ManagerEntry): Judgement {
   const live = readLiveObject(context);
   const controllerEvidence = findControllerEvidence(fullEntry, live);
   // For a known program, the manager table describes its behaviour more exactly than the entry's fields do.
-  const hasKnownHabits = typicalKind !== "library" && findKnownManager(entry) !== undefined;
+  const hasKnownBehavior = typicalKind !== "library" && findKnownManager(entry) !== undefined;
   if (controllerEvidence !== undefined)
-    return hasKnownHabits ? { role: "controller", text: controllerEvidence.text } : controllerEvidence;
+    return hasKnownBehavior ? { role: "controller", text: controllerEvidence.text } : controllerEvidence;
   if (rolesByKind[typicalKind] !== "unknown") return { role: rolesByKind[typicalKind], text: nameEvidence };
   const record = entry.subresource === "" ? findDeploymentRecord(fullEntry) : undefined;
   if (record !== undefined) return record;

@@ -18,12 +18,12 @@ export function describeFight(
   { dispute, finding }: UnitDispute,
   resolutions: readonly Resolution[],
 ): string | undefined {
-  const { snapshot, field, habit } = dispute;
+  const { snapshot, field, behavior } = dispute;
   const restartAdvice = adviseOnUndoneRestart(dispute);
   if (restartAdvice !== undefined)
     return `No edit of your files ends this. ${restartAdvice}. ${nameGuide("field-keeps-changing")}`;
   const [only, other] = resolutions;
-  if (habit !== "rewrites" || only?.intent !== "keep-mine" || other !== undefined) return undefined;
+  if (behavior !== "rewrites" || only?.intent !== "keep-mine" || other !== undefined) return undefined;
   if (only.isRecommended || only.files.length + only.commands.length > 0) return undefined;
   const writer = field.managers.length === 0 ? snapshot.zeroScalerName : formatOwnerNames(snapshot, field.managers);
   const fight = `${snapshot.policy?.tool ?? "your apply"} and ${writer} fight over this field, and no choice ends that`;

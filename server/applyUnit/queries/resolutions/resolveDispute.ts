@@ -274,11 +274,11 @@ function describeDispute(
   DisputeReport,
   "hunks" | "resolutions" | "failures" | "needsNoQuestion" | "isRecommendationUnasked" | "chosen"
 > {
-  const { snapshot, kind, field, leftovers, authorship, habit } = dispute;
+  const { snapshot, kind, field, leftovers, authorship, behavior } = dispute;
   const { path, live = null, sent = null, managers } = field;
   // Leave out of the fingerprint a value that a controller keeps rewriting, and one that differs with each rendering.
   const stableValues = [
-    habit === "rewrites" ? null : live,
+    behavior === "rewrites" ? null : live,
     findUnknownInputAffecting(snapshot, path) === undefined ? sent : null,
   ];
   return {
