@@ -9,6 +9,7 @@ import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/va
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import { declaredConfidence } from "../../shared/ownership/model/confidence.ts";
 import {
   type Applier,
   decodeLiveObject,
@@ -16,7 +17,6 @@ import {
   type LiveLookupResult,
   type Snapshot,
 } from "../../shared/ownership/model/snapshot.ts";
-import { declaredStandings } from "../../shared/ownership/model/standing.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
@@ -78,7 +78,7 @@ export function applier(manager: string, change: Partial<Applier & { readonly de
     manager,
     with: "server-side",
     force: false,
-    standings: declaredStandings,
+    confidence: declaredConfidence,
     evidence: "by the test",
     ...change,
   };

@@ -6,9 +6,9 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
+import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import type { PatchCommand } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";

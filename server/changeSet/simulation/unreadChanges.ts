@@ -5,7 +5,7 @@
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
+import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { losesData } from "../../applyUnit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";

@@ -6,10 +6,10 @@
 import type { ManagedFieldsEntry, PredictionCertainty } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
+import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import { composeAdviceWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
-import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
 import type { Hidden } from "../../applyUnit/hiding/public.ts";
 import {

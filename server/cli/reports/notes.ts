@@ -2,9 +2,9 @@
  * The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check.
  */
 
+import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import { formatNextStep, needsRelease } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
-import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import {
   describeLikelyApplier,

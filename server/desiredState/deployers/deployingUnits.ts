@@ -14,6 +14,7 @@ import {
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { readMaskedByteLength } from "../../../shared/masking/tokens.ts";
 import type { ApplyPolicy } from "../../../shared/ownership/model/applyPolicy.ts";
+import { evidencedConfidence } from "../../../shared/ownership/model/confidence.ts";
 import type {
   DeployingUnit,
   LastRun,
@@ -23,7 +24,6 @@ import type {
   ValueOrigin,
 } from "../../../shared/ownership/model/origin.ts";
 import type { ApplyMethod, DecidedApplier, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { evidencedStandings } from "../../../shared/ownership/model/standing.ts";
 import { getEntryTime } from "../../../shared/ownership/owners/appliers/applierEvidence.ts";
 import {
   forcesConflicts,
@@ -267,7 +267,7 @@ function readManifestUnit(
 
 function toApplier(manager: string, method: ApplyMethod): DecidedApplier {
   const force = forcesConflicts(manager, method);
-  return { decided: true, manager, with: method, force, standings: evidencedStandings, evidence: "" };
+  return { decided: true, manager, with: method, force, confidence: evidencedConfidence, evidence: "" };
 }
 
 function toUndo({ force }: DecidedApplier, at: Undo["at"]): Undo {

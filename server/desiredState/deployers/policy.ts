@@ -7,8 +7,8 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
+import { evidencedConfidence, isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import type { Applier, DecidedApplier } from "../../../shared/ownership/model/snapshot.ts";
-import { evidencedStandings, isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import { isAdoptedByHand, type MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { forcesConflicts } from "../../../shared/ownership/owners/managers.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController } from "./deployer.ts";
@@ -52,7 +52,7 @@ export function findUnitApplier(
     manager,
     with: method,
     force: forcesConflicts(manager, method),
-    standings: evidencedStandings,
+    confidence: evidencedConfidence,
     evidence,
   };
 }
@@ -81,7 +81,7 @@ export function adjustApplierForDeployer(
   const isMethodInDoubt =
     deployer === helmCliDeployer && request.releaseMethod === "unknown" && !isClientSideRequested && !choice.isForced;
   const judgedApplier: DecidedApplier = isMethodInDoubt
-    ? { ...applier, standings: { ...applier.standings, method: { guess: "mixed-writes" } } }
+    ? { ...applier, confidence: { ...applier.confidence, method: { guess: "mixed-writes" } } }
     : applier;
   if (method === applier.with) return isForced ? { ...applier, force: true } : judgedApplier;
   // A server-side apply uses the deployer's fixed field manager name. An inferred name may differ from it, since the

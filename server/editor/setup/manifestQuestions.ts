@@ -3,8 +3,8 @@
 import path from "node:path";
 import { kubectlManager } from "../../../shared/apply/lastApplied.ts";
 import type { DeploymentChoice, ProposedEntry } from "../../../shared/messages.ts";
+import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import type { UnitBuild } from "../../applyUnit/builds/public.ts";

@@ -23,9 +23,9 @@ import { mergeValidatedValues } from "../../typed/merge.ts";
 import { extractItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { memoize } from "../../util/collections.ts";
+import { evidencedConfidence } from "../model/confidence.ts";
 import { withDefaults } from "../model/defaults.ts";
 import type { DecidedApplier, LiveLookupResult, LiveObject, Snapshot } from "../model/snapshot.ts";
-import { evidencedStandings } from "../model/standing.ts";
 import { mergeStringDataIntoData } from "../model/stringData.ts";
 import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
 import { forcesConflicts, getForceConflictsOption } from "../owners/managers.ts";
@@ -122,7 +122,7 @@ function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveO
           manager: kubectlManager,
           with: "server-side",
           force: false,
-          standings: evidencedStandings,
+          confidence: evidencedConfidence,
           evidence,
         }
       : undefined;

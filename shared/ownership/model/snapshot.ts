@@ -10,12 +10,12 @@ import type { ConfigurableRole, DataKindSettings } from "../../manifest/pathRule
 import type { SchemaType } from "../../schema/model.ts";
 import type { PodPolicies } from "./admission.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
+import type { ApplierConfidence } from "./confidence.ts";
 import type { Severity } from "./finding.ts";
 import type { AppliedRevisions, CommitHistory } from "./history.ts";
 import type { NextStep } from "./nextStep.ts";
 import type { ReleaseState } from "./releaseState.ts";
 import type { RenderFacts } from "./renderFacts.ts";
-import type { ApplierStandings } from "./standing.ts";
 
 /** The immutable input of features, rules and fixes: one manifest object, at one text version and one live version. */
 export interface Snapshot {
@@ -372,7 +372,7 @@ export type Applier =
       readonly with: ApplyMethod;
       /** Null unless the apply is server-side, the only method that checks ownership. */
       readonly force: boolean | null;
-      readonly standings: ApplierStandings;
+      readonly confidence: ApplierConfidence;
       /** For a guessed deployer, the likeliest other one. A pass is tried with it too. */
       readonly alternative?: DecidedApplier;
       /** Whether the manager applies more fields than this file contains, if configured. */

@@ -13,9 +13,9 @@ import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/pla
 import { valueAtPath } from "../../typed/atPath.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { memoize } from "../../util/collections.ts";
+import { isDeployerDeclared } from "../model/confidence.ts";
 import { compareLiveValueWithDefault, wasSentEmpty } from "../model/defaults.ts";
 import type { Snapshot } from "../model/snapshot.ts";
-import { isDeployerDeclared } from "../model/standing.ts";
 import { renameStringDataToData } from "../model/stringData.ts";
 import { isMetadataAddedByManager } from "../owners/deployers.ts";
 import { forcesConflicts } from "../owners/managers.ts";

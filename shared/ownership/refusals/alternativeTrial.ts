@@ -3,8 +3,8 @@
 import { fieldSetFromPaths, hasAtOrBelow } from "../../fieldpath/set.ts";
 import { memoize } from "../../util/collections.ts";
 import { differsOnlyInNotation } from "../model/compareValues.ts";
+import { findGuess } from "../model/confidence.ts";
 import type { Snapshot } from "../model/snapshot.ts";
-import { findGuess } from "../model/standing.ts";
 import { listOverwrittenFields } from "../prediction/contestedFields.ts";
 import { type FieldConflict, predict } from "../prediction/predict.ts";
 import { getFinalApplyOutcome } from "./outcome.ts";
@@ -31,7 +31,7 @@ export const tryAlternative: (snapshot: Snapshot) => AlternativeHarm | undefined
   const isSameValue = (field: FieldConflict): boolean => differsOnlyInNotation(snapshot, field);
   // Force on the guessed deployer's own values carries out the user's edit, unless they may be a stranger's.
   const mayUndo = ({ managers }: FieldConflict): boolean =>
-    findGuess(applier.standings.deployer) === "fields-taken" ||
+    findGuess(applier.confidence.deployer) === "fields-taken" ||
     managers.some(({ manager }) => manager !== applier.manager);
   const contestedFields = isForced
     ? listOverwrittenFields(alternative).filter((field) => mayUndo(field) && !isSameValue(field))

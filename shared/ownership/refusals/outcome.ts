@@ -7,9 +7,9 @@ import { isList, valueAt } from "../../fieldpath/value.ts";
 import { findMetadataTypeError } from "../../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { memoize } from "../../util/collections.ts";
+import { findGuess } from "../model/confidence.ts";
 import { getServerAnswer, isAcceptedByServer } from "../model/serverAnswer.ts";
 import type { Snapshot } from "../model/snapshot.ts";
-import { findGuess } from "../model/standing.ts";
 import { listSnapshotsPerApplier } from "../owners/appliers/inferApplier.ts";
 import { isEntryAdoptedByApplier } from "../owners/deployers.ts";
 import {
@@ -195,11 +195,11 @@ export const unknownMethodCaveat = "the upgrade fails if Helm 4 last applied the
 /** Whether the method of the last Helm release is in doubt, and the upgrade of a server-side release would fail. */
 function failsIfReleaseIsServerSide(snapshot: Snapshot): boolean {
   const { applier, policy } = snapshot;
-  if (!applier.decided || findGuess(applier.standings.method) !== "mixed-writes") return false;
-  const standings = { ...applier.standings, method: "evidenced" } as const;
+  if (!applier.decided || findGuess(applier.confidence.method) !== "mixed-writes") return false;
+  const confidence = { ...applier.confidence, method: "evidenced" } as const;
   const { verdict } = computeOutcome({
     ...snapshot,
-    applier: { ...applier, standings, with: "server-side", force: applier.force ?? false },
+    applier: { ...applier, confidence, with: "server-side", force: applier.force ?? false },
     policy: policy && { ...policy, managerAdoption: undefined },
   });
   return verdict === "conflict" || verdict === "refused";

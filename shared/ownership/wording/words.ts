@@ -10,9 +10,9 @@ import { printPathElement } from "../../fieldpath/printPath.ts";
 import { isCollection, isList, type Value } from "../../fieldpath/value.ts";
 import { describeHiddenValue, describeMaskedSecrets, readMaskedByteLength } from "../../masking/tokens.ts";
 import { formatAge, formatCount, formatList, truncate } from "../../util/text.ts";
+import { isDeployerDeclared } from "../model/confidence.ts";
 import type { FindingStatement, FindingVerdict } from "../model/finding.ts";
 import type { LiveLookupResult, LiveSource, Snapshot } from "../model/snapshot.ts";
-import { isDeployerDeclared } from "../model/standing.ts";
 import { getManagerDisplayName } from "../owners/managers.ts";
 import { isEntryOfApplier } from "../owners/owners.ts";
 

@@ -26,7 +26,7 @@ export function printFluxRepository(draft: Draft, previous?: Commit): Commit {
     ),
     ...(release && !units[draft.home].isAbsent && printChart("charts/shop", draft)),
   };
-  const standing = {
+  const permanent = {
     infra: [createNamespace(draft.namespace), ...(release ? [] : draft.definitions)],
     apps: [],
     extras: [createConfigMap("dashboards")],
@@ -35,7 +35,7 @@ export function printFluxRepository(draft: Draft, previous?: Commit): Commit {
     ? [{ ...release, spec: { ...(release.spec as Json), values: draft.overrides } }]
     : draft.objects;
   for (const role of ["infra", "apps", "extras"] as const) {
-    const objects = [...standing[role], ...units[role].objects, ...(role === draft.home ? application : [])];
+    const objects = [...permanent[role], ...units[role].objects, ...(role === draft.home ? application : [])];
     if (!units[role].isAbsent) Object.assign(files, printUnit(draft, units[role], objects));
   }
   return {

@@ -7,8 +7,8 @@ import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { listAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { findGuess } from "../../../../shared/ownership/model/confidence.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { findGuess } from "../../../../shared/ownership/model/standing.ts";
 import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
 import { isServerSideOrUnknownApplier } from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { findLastAppliedValue, isExportedFromCluster } from "./usersContent.ts";
@@ -33,7 +33,7 @@ export function listClaimStatusPaths(snapshot: Snapshot): readonly FieldPath[] {
 export function explainNeededClaimStatus(snapshot: Snapshot): string | undefined {
   const { applier, live } = snapshot;
   const mayApplyServerSide =
-    isServerSideOrUnknownApplier(snapshot) || (applier.decided && findGuess(applier.standings.deployer) !== undefined);
+    isServerSideOrUnknownApplier(snapshot) || (applier.decided && findGuess(applier.confidence.deployer) !== undefined);
   if (live.state !== "live" || !mayApplyServerSide) return undefined;
   const hasOtherOwner = live.live.managedFields.some(
     (entry) => has(entry.fields, templatesPath) && !(applier.decided && isApplyEntryOf(applier.manager, entry)),

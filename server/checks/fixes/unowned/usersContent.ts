@@ -15,9 +15,9 @@ import {
 } from "../../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { hasServerMetadata } from "../../../../shared/manifest/savedDocuments.ts";
+import { isDeployerDeclared } from "../../../../shared/ownership/model/confidence.ts";
 import { getReleasedManifest } from "../../../../shared/ownership/model/releaseState.ts";
 import type { LiveObject, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { isDeployerDeclared } from "../../../../shared/ownership/model/standing.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { getEntryTime } from "../../../../shared/ownership/owners/appliers/applierEvidence.ts";
 import { needsNeighbours } from "../../../../shared/ownership/owners/appliers/neighbourVotes.ts";

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { UndeployedFile } from "../../../../shared/manifest/model.ts";
+import { findGuess, isDeployerDeclared } from "../../../../shared/ownership/model/confidence.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { findGuess, isDeployerDeclared } from "../../../../shared/ownership/model/standing.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -40,6 +40,6 @@ export function findUndeployedReason({ undeployed, live, applier }: Snapshot): U
   // A simulated cluster contains every manifest of the base revision, deployed or not, so an object's presence there
   // proves nothing.
   if (undeployed.isInSource && (isSimulated(live) || live.state === "off")) return undeployed;
-  const hasNoEvidence = !applier.decided || findGuess(applier.standings.deployer) === "first-apply";
+  const hasNoEvidence = !applier.decided || findGuess(applier.confidence.deployer) === "first-apply";
   return live.state === "absent" && hasNoEvidence ? undeployed : undefined;
 }

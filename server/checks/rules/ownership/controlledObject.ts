@@ -2,9 +2,9 @@ import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { leaves, size } from "../../../../shared/fieldpath/set.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
+import { evidencedConfidence } from "../../../../shared/ownership/model/confidence.ts";
 import type { ValueOrigin } from "../../../../shared/ownership/model/origin.ts";
 import { getUpToDateLiveObject, type LiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { evidencedStandings } from "../../../../shared/ownership/model/standing.ts";
 import { isPlatformManager, isUsersOwnManager } from "../../../../shared/ownership/owners/managers.ts";
 import { findValueOrigin } from "../../../../shared/ownership/owners/origin/findOrigin.ts";
 import {
@@ -147,7 +147,7 @@ function listEditedPlatformFields(
     manager: "kubectl",
     with: "server-side",
     force: true,
-    standings: evidencedStandings,
+    confidence: evidencedConfidence,
     evidence: "",
   } as const;
   return listDiffRows(applier.decided ? snapshot : { ...snapshot, applier: forcingApplier })

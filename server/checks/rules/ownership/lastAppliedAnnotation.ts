@@ -2,7 +2,7 @@ import { kubectlManager, lastAppliedAnnotation } from "../../../../shared/apply/
 import { parseLastApplied } from "../../../../shared/clientside/lastApplied.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { isDeployerDeclared } from "../../../../shared/ownership/model/standing.ts";
+import { isDeployerDeclared } from "../../../../shared/ownership/model/confidence.ts";
 import { getClientSideToolName } from "../../../../shared/ownership/owners/managers.ts";
 import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
 import {

@@ -36,7 +36,7 @@ export function chooseApplier(
     commentManager !== undefined || (explicitManager === undefined && directives.applyWith !== undefined);
   const sameApplier = inferredApplier.decided && inferredApplier.manager === manager ? inferredApplier : undefined;
   const method = configuredMethod ?? sameApplier?.with ?? getApplyMethod(manager);
-  const inferredDeployer = inferredApplier.decided ? inferredApplier.standings.deployer : "evidenced";
+  const inferredDeployer = inferredApplier.decided ? inferredApplier.confidence.deployer : "evidenced";
   const partial = directives.partial ?? configuredApplier.partial;
   return {
     decided: true,
@@ -46,9 +46,9 @@ export function chooseApplier(
       method === "server-side" && configuredApplier.force !== undefined
         ? configuredApplier.force
         : forcesConflicts(manager, method),
-    standings: {
+    confidence: {
       deployer: explicitManager === undefined ? inferredDeployer : "declared",
-      method: configuredMethod === undefined ? (sameApplier?.standings.method ?? { guess: "usual" }) : "declared",
+      method: configuredMethod === undefined ? (sameApplier?.confidence.method ?? { guess: "usual" }) : "declared",
     },
     ...(partial !== undefined && { partial }),
     evidence: isInferred
@@ -64,7 +64,7 @@ const defaultServerSideApplier: DecidedApplier = {
   manager: kubectlManager,
   with: "server-side",
   force: false,
-  standings: { deployer: { guess: "no-trace" }, method: "declared" },
+  confidence: { deployer: { guess: "no-trace" }, method: "declared" },
   evidence: "because that is the default of a server-side apply, and the object shows no other tool",
 };
 

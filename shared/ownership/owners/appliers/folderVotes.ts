@@ -1,7 +1,7 @@
 /** The majority applier of a folder: the fallback for objects whose managedFields name none. */
 
+import { findGuess } from "../../model/confidence.ts";
 import type { Applier, ApplyMethod, DecidedApplier } from "../../model/snapshot.ts";
-import { findGuess } from "../../model/standing.ts";
 
 /**
  * If at least this fraction of nearby objects have the same applier, that applier is assumed for the remaining objects
@@ -10,8 +10,8 @@ import { findGuess } from "../../model/standing.ts";
 export const clearMajorityShare = 0.8;
 
 /** Whether the applier follows only from Helm's annotations, added by hand. It then says nothing of others. */
-export function isAdoptedByHand({ standings }: DecidedApplier): boolean {
-  return findGuess(standings.method) === "adopted";
+export function isAdoptedByHand({ confidence }: DecidedApplier): boolean {
+  return findGuess(confidence.method) === "adopted";
 }
 
 /** Counts the appliers of a folder's objects, as a fallback for objects whose applier cannot be inferred. */

@@ -1,8 +1,8 @@
 /** Says when an applier that wrote the live object is only a guess for the file, and what is likeliest instead. */
 
 import { kubectlManager } from "../../../apply/lastApplied.ts";
+import { type DeployerGuess, evidencedConfidence, findGuess } from "../../model/confidence.ts";
 import type { Applier, DecidedApplier } from "../../model/snapshot.ts";
-import { type DeployerGuess, evidencedStandings, findGuess } from "../../model/standing.ts";
 import { hasManagerTrait, isHelmManager } from "../managers.ts";
 import { type ConfiguredApplier, isKubectlApplyManager } from "./applier.ts";
 
@@ -11,7 +11,7 @@ import { type ConfiguredApplier, isKubectlApplyManager } from "./applier.ts";
  * proves only who wrote it last, and not who applies this manifest.
  */
 export function judgeUnclaimedApplier(applier: Applier, configured: ConfiguredApplier): Applier {
-  if (!applier.decided || applier.standings.deployer !== "evidenced") return applier;
+  if (!applier.decided || applier.confidence.deployer !== "evidenced") return applier;
   const guess = findReasonToDoubt(applier, configured);
   if (guess === undefined) return applier;
   // A method that is declared for this file describes a tool that reads the file.
@@ -19,10 +19,10 @@ export function judgeUnclaimedApplier(applier: Applier, configured: ConfiguredAp
     return {
       ...applier,
       ...createKubectlApplier(configured),
-      standings: { deployer: "evidenced", method: "declared" },
+      confidence: { deployer: "evidenced", method: "declared" },
       evidence: `because it is applied server-side, and "${applier.manager}" does not apply such files`,
     };
-  return { ...applier, standings: { ...applier.standings, deployer: { guess } } };
+  return { ...applier, confidence: { ...applier.confidence, deployer: { guess } } };
 }
 
 function findReasonToDoubt(applier: DecidedApplier, configured: ConfiguredApplier): DeployerGuess | undefined {
@@ -33,8 +33,8 @@ function findReasonToDoubt(applier: DecidedApplier, configured: ConfiguredApplie
   return configured.isMethodFromFlag && isDeclaredServerSide(applier) && !isUsersManager ? "kubectl-flag" : undefined;
 }
 
-function isDeclaredServerSide({ standings, with: method }: DecidedApplier): boolean {
-  return standings.method === "declared" && method === "server-side";
+function isDeclaredServerSide({ confidence, with: method }: DecidedApplier): boolean {
+  return confidence.method === "declared" && method === "server-side";
 }
 
 /**
@@ -42,9 +42,9 @@ function isDeclaredServerSide({ standings, with: method }: DecidedApplier): bool
  * file, and it shares no field with the guessed manager. A declared other method rules it out.
  */
 export function withAlternative(applier: Applier, configured: ConfiguredApplier): Applier {
-  if (!applier.decided || findGuess(applier.standings.deployer) === undefined) return applier;
+  if (!applier.decided || findGuess(applier.confidence.deployer) === undefined) return applier;
   const isServerSide = applier.with === "server-side";
-  if (isServerSide ? applier.manager === kubectlManager : applier.standings.method === "declared") return applier;
+  if (isServerSide ? applier.manager === kubectlManager : applier.confidence.method === "declared") return applier;
   return { ...applier, alternative: createKubectlApplier(configured) };
 }
 
@@ -54,7 +54,7 @@ function createKubectlApplier({ force, kubectlDefaults }: ConfiguredApplier): De
     manager: kubectlManager,
     with: "server-side",
     force: force ?? kubectlDefaults?.forcesConflicts ?? false,
-    standings: evidencedStandings,
+    confidence: evidencedConfidence,
     evidence: "because it is the likeliest alternative",
   };
 }

@@ -7,8 +7,8 @@ import { kubectlManager } from "../../../apply/lastApplied.ts";
 import { difference, type FieldSet, isEmpty, size } from "../../../fieldpath/set.ts";
 import { memoize } from "../../../util/collections.ts";
 import { formatCount } from "../../../util/text.ts";
+import { evidencedConfidence } from "../../model/confidence.ts";
 import type { Applier, ApplyMethod, DecidedApplier, LiveObject, Snapshot } from "../../model/snapshot.ts";
-import { evidencedStandings } from "../../model/standing.ts";
 import { isTrackingLabel } from "../deployers.ts";
 import { findKnownManager, forcesConflicts, getManagerDisplayName } from "../managers.ts";
 import { helmManager, kubectlClientSideManager } from "../managerTable.ts";
@@ -132,7 +132,7 @@ function inferApplierFromSharedFields(evidence: ApplierEvidence): Applier | unde
   if (applyCandidate !== undefined) {
     const applier = toApplier(applyCandidate, hasSwitchedToHelm3(applyCandidate, evidence) ? "helm3" : "server-side");
     return mayHaveTakenFields(applyCandidate, evidence)
-      ? { ...applier, standings: { deployer: { guess: "fields-taken" }, method: "evidenced" } }
+      ? { ...applier, confidence: { deployer: { guess: "fields-taken" }, method: "evidenced" } }
       : applier;
   }
   const releaseApplier = inferApplierFromHelmLabels(evidence);
@@ -276,7 +276,7 @@ function inferApplierFromHelmLabels({ trackingLabelEntry, mayBeApplier }: Applie
     ? createReleaseApplier(manager, "helm3")
     : {
         ...createReleaseApplier("helm", "server-side"),
-        standings: { deployer: "evidenced", method: { guess: "adopted" } },
+        confidence: { deployer: "evidenced", method: { guess: "adopted" } },
       };
 }
 
@@ -304,7 +304,7 @@ export function createDecidedApplier(manager: string, method: ApplyMethod, evide
     manager,
     with: method,
     force: forcesConflicts(manager, method),
-    standings: evidencedStandings,
+    confidence: evidencedConfidence,
     evidence: `because ${evidence}`,
   };
 }
@@ -331,7 +331,7 @@ export function inferApplierForFirstApply(
   if (folderMajority !== undefined) return inferFromFolderMajority(folderMajority);
   const guess = (manager: string, method: ApplyMethod, evidence: string): DecidedApplier => ({
     ...createDecidedApplier(manager, method, evidence),
-    standings: { deployer: { guess: "first-apply" }, method: { guess: "usual" } },
+    confidence: { deployer: { guess: "first-apply" }, method: { guess: "usual" } },
   });
   if (isBare) return guess(kubectlManager, "server-side", "the file says no more than the object's name");
   if (createdBy === undefined)

@@ -26,7 +26,7 @@ export function applyKubectlDefaults(
   return kubectlDefaults.isServerSide && kubectlApplier !== undefined && mayBeAppliedByKubectl(applier)
     ? {
         ...kubectlApplier,
-        standings: { deployer: { guess: "no-trace" }, method: "declared" },
+        confidence: { deployer: { guess: "no-trace" }, method: "declared" },
         evidence: describeSource(kubectlDefaults),
       }
     : { ...applier, possible };
@@ -62,8 +62,8 @@ function adjustApplier(
   );
   if (!adjusted.decided || (adjusted.manager === manager && adjusted.with === method && adjusted.force === force))
     return applier;
-  const standings = { ...applier.standings, ...(defaults.isServerSide && { method: "declared" as const }) };
-  return { ...adjusted, standings, evidence: describeSource(defaults) };
+  const confidence = { ...applier.confidence, ...(defaults.isServerSide && { method: "declared" as const }) };
+  return { ...adjusted, confidence, evidence: describeSource(defaults) };
 }
 
 function describeSource({ file }: KubectlDefaults): string {

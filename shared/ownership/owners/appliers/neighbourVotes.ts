@@ -5,8 +5,8 @@
 
 import { groupBy } from "../../../util/collections.ts";
 import { formatCount } from "../../../util/text.ts";
+import { findGuess } from "../../model/confidence.ts";
 import type { Applier, DecidedApplier } from "../../model/snapshot.ts";
-import { findGuess } from "../../model/standing.ts";
 import { clearMajorityShare, isAdoptedByHand } from "./folderVotes.ts";
 import { createDecidedApplier, maxPossibleAppliers } from "./inferApplier.ts";
 
@@ -16,7 +16,7 @@ import { createDecidedApplier, maxPossibleAppliers } from "./inferApplier.ts";
  */
 export function needsNeighbours(applier: Applier): boolean {
   if (!applier.decided) return applier.ask;
-  const guess = findGuess(applier.standings.deployer);
+  const guess = findGuess(applier.confidence.deployer);
   return guess === "no-trace" || guess === "fields-taken";
 }
 
@@ -41,7 +41,7 @@ export function inferFromNeighbours(ownApplier: Applier, neighbours: readonly Ap
   const isClear = (groups[0]?.length ?? 0) / voters.length >= clearMajorityShare;
   if (ownApplier.decided) {
     const isConfirmed = voters.some(({ manager }) => manager === ownApplier.manager);
-    if (isConfirmed) return { ...ownApplier, standings: { ...ownApplier.standings, deployer: "evidenced" } };
+    if (isConfirmed) return { ...ownApplier, confidence: { ...ownApplier.confidence, deployer: "evidenced" } };
     return isClear ? favourite : ownApplier;
   }
   if (!ownApplier.hasNoPastApplier) {

@@ -1,7 +1,7 @@
 import { printPath } from "../../../fieldpath/printPath.ts";
 import { memoize } from "../../../util/collections.ts";
+import { declaredConfidence } from "../../model/confidence.ts";
 import type { Applier, Snapshot } from "../../model/snapshot.ts";
-import { declaredStandings } from "../../model/standing.ts";
 import { findInvalidFields } from "./invalidFields.ts";
 
 /**
@@ -14,7 +14,7 @@ export const listCreationProblems: (snapshot: Snapshot) => readonly string[] = m
     manager: "",
     with: "replace",
     force: null,
-    standings: declaredStandings,
+    confidence: declaredConfidence,
     partial: false,
     evidence: "",
   };

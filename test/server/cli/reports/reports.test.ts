@@ -10,8 +10,8 @@ import { buildJsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { listStderrNotes } from "../../../../server/cli/reports/notes.ts";
 import { printTextReport } from "../../../../server/cli/reports/textReport.ts";
 import { createFilesUnit } from "../../../../server/desiredState/deployers/applyUnit.ts";
+import { declaredConfidence, evidencedConfidence } from "../../../../shared/ownership/model/confidence.ts";
 import type { Applier, LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
-import { declaredStandings, evidencedStandings } from "../../../../shared/ownership/model/standing.ts";
 
 const text = "# 😀\nspec: {replicas: 2}\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";
 const object = { apiVersion: "apps/v1", kind: "Deployment", namespace: "shop", name: "web" };
@@ -20,7 +20,7 @@ const decided: Applier = {
   manager: "team-cd",
   with: "server-side",
   force: false,
-  standings: evidencedStandings,
+  confidence: evidencedConfidence,
   evidence: "because it set 12 of this file's 13 fields in the cluster",
 };
 const undecided: Applier = {
@@ -279,7 +279,11 @@ describe("notes", () => {
         "applies server-side as team-cd, with force: Deployment shop/web (because it set 12 of this file's 13 fields in the cluster)",
       ],
     ],
-    ["nothing for a configured manager", { objects: [report({ ...decided, standings: declaredStandings }, live)] }, []],
+    [
+      "nothing for a configured manager",
+      { objects: [report({ ...decided, confidence: declaredConfidence }, live)] },
+      [],
+    ],
     ["no manager for an absent object", { objects: [report(decided, { state: "absent", source: cluster })] }, []],
     [
       "a request to name an unknown manager",

@@ -49,7 +49,7 @@ test("each object has its live source and verdict", async () => {
     {
       object: { name: "web" },
       range: { start: 0 },
-      applier: { manager: "team-cd", standings: { deployer: "evidenced" } },
+      applier: { manager: "team-cd", confidence: { deployer: "evidenced" } },
       live: { state: "live" },
       verdict: "conflict",
     },

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { evidencedConfidence } from "../../../../../shared/ownership/model/confidence.ts";
 import type { Applier } from "../../../../../shared/ownership/model/snapshot.ts";
-import { evidencedStandings } from "../../../../../shared/ownership/model/standing.ts";
 import { type ConfiguredApplier, chooseApplier } from "../../../../../shared/ownership/owners/appliers/applier.ts";
 import { createFolderApplierTally } from "../../../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { applier } from "../../../../support/snapshots.ts";
@@ -21,13 +21,13 @@ const unknown: Applier = {
 };
 const flux = applier("kustomize-controller", {
   force: true,
-  standings: evidencedStandings,
+  confidence: evidencedConfidence,
   evidence: "because it set 4 of this file's 4 fields in the cluster",
 });
 const helm = applier("helm", {
   with: "helm3",
   force: null,
-  standings: evidencedStandings,
+  confidence: evidencedConfidence,
   evidence: "because it set 4 of this file's 4 fields in the cluster",
 });
 
@@ -37,12 +37,12 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
   [
     "the comment wins",
     [{ manager: "a" }, { ...auto, manager: "b" }, flux],
-    { manager: "a", with: "server-side", force: false, standings: namedManager },
+    { manager: "a", with: "server-side", force: false, confidence: namedManager },
   ],
   [
     "configuration wins over inference",
     [{}, { ...auto, manager: "b" }, flux],
-    { manager: "b", force: false, standings: namedManager, evidence: "as configured" },
+    { manager: "b", force: false, confidence: namedManager, evidence: "as configured" },
   ],
   [
     "a configured apply method",
@@ -62,7 +62,7 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
   ],
   [
     "client-side kubectl apply has a default manager name",
-    [{}, { ...auto, with: "client-side" }, applier("kubectl", { standings: evidencedStandings })],
+    [{}, { ...auto, with: "client-side" }, applier("kubectl", { confidence: evidencedConfidence })],
     { manager: "kubectl-client-side-apply", with: "client-side" },
   ],
   [
@@ -82,12 +82,12 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
   [
     "partial is configured for a named manager",
     [{ manager: "a" }, { ...auto, partial: true }, unknown],
-    { standings: namedManager, partial: true },
+    { confidence: namedManager, partial: true },
   ],
   [
     "complete is configured for an inferred manager",
     [{}, { ...auto, partial: false }, flux],
-    { standings: evidencedStandings, partial: false },
+    { confidence: evidencedConfidence, partial: false },
   ],
   ["force has no meaning client-side", [{}, { ...auto, force: true }, helm], { force: null }],
   [

@@ -86,7 +86,7 @@ describe("appliers", () => {
     ],
     ["the one that owns more", `${all("@old @new")}`.replace("@old @new\n", "@new\n"), { manager: "new" }],
   ])("%s", (_, live, expected) =>
-    expect(inferFromLive(live)).toMatchObject({ decided: true, standings: { deployer: "evidenced" }, ...expected }),
+    expect(inferFromLive(live)).toMatchObject({ decided: true, confidence: { deployer: "evidenced" }, ...expected }),
   );
 });
 

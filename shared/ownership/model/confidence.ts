@@ -1,7 +1,7 @@
 /** How firmly it is known who deploys an object, and by which method. */
 
 /** `declared`: the user has said it. `evidenced`: the cluster or the repository shows it. A guess names its cause. */
-export type Standing<Guess extends string> = "declared" | "evidenced" | { readonly guess: Guess };
+export type ConfidenceLevel<Guess extends string> = "declared" | "evidenced" | { readonly guess: Guess };
 
 export type DeployerGuess =
   /** Neither the object nor its folder shows a tool, because nothing has applied the object yet. */
@@ -23,20 +23,20 @@ export type MethodGuess =
   /** An Update entry under Helm's name may come from an upgrade by Helm 3, which is assumed, or from a patch. */
   | "mixed-writes";
 
-export interface ApplierStandings {
-  readonly deployer: Standing<DeployerGuess>;
-  readonly method: Standing<MethodGuess>;
+export interface ApplierConfidence {
+  readonly deployer: ConfidenceLevel<DeployerGuess>;
+  readonly method: ConfidenceLevel<MethodGuess>;
 }
 
-export const declaredStandings: ApplierStandings = { deployer: "declared", method: "declared" };
-export const evidencedStandings: ApplierStandings = { deployer: "evidenced", method: "evidenced" };
+export const declaredConfidence: ApplierConfidence = { deployer: "declared", method: "declared" };
+export const evidencedConfidence: ApplierConfidence = { deployer: "evidenced", method: "evidenced" };
 
-/** Undefined unless the standing is a guess. */
-export function findGuess<Guess extends string>(standing: Standing<Guess>): Guess | undefined {
-  return typeof standing === "string" ? undefined : standing.guess;
+/** Undefined unless the level is a guess. */
+export function findGuess<Guess extends string>(level: ConfidenceLevel<Guess>): Guess | undefined {
+  return typeof level === "string" ? undefined : level.guess;
 }
 
 /** Whether the user has said who deploys the object. */
-export function isDeployerDeclared({ standings }: { readonly standings: ApplierStandings }): boolean {
-  return standings.deployer === "declared";
+export function isDeployerDeclared({ confidence }: { readonly confidence: ApplierConfidence }): boolean {
+  return confidence.deployer === "declared";
 }
