@@ -25,7 +25,7 @@ import { statusIgnored } from "../rules/validity/statusIgnored.ts";
 import { unknownField } from "../rules/validity/unknownField.ts";
 import { wrongType } from "../rules/validity/wrongType.ts";
 import { explainWrite, isValueUnchanged } from "./explainWrite.ts";
-import { describeWriteSequel } from "./writeEffectText.ts";
+import { describeWriteOutcome } from "./writeEffectText.ts";
 
 /** `object` is the edited one. */
 export type LiveSnapshot = Snapshot & { readonly live: Extract<LiveLookupResult, { readonly state: "live" }> };
@@ -129,7 +129,7 @@ function describeChange(
   const sourceLine = nameSourceLine?.({ origin: effect.origin, path });
   return {
     ...statement,
-    detail: `Saving ${change}: ${describeWriteSequel(names, effect)}`,
+    detail: `Saving ${change}: ${describeWriteOutcome(names, effect)}`,
     advice: sourceLine === undefined ? describePlaceOfChange(effect.origin) : `Change it in ${sourceLine} instead`,
   };
 }

@@ -21,4 +21,4 @@ export { isChartLabel, isLong } from "./rows/rowKinds.ts";
 export { describeEffect, describeValues, type RowDetail } from "./rows/rowText.ts";
 export { type ObjectBeforeAndAfter, type PrintedObjectYaml, printBeforeAndAfter } from "./stateDiff.ts";
 export { describeDryRunVerification } from "./verificationText.ts";
-export { describeWriteSequel } from "./writeEffectText.ts";
+export { describeWriteOutcome } from "./writeEffectText.ts";

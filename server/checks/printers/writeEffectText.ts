@@ -33,11 +33,11 @@ function describeEffect(names: ManagerNameSettings, effect: WriteEffect): string
   const fieldNames = formatFieldPaths(effect.paths.map((path) => ({ path })));
   const rivals = [...new Set(effect.conflictsWith.map((manager) => getManagerDisplayName(manager, names)))];
   const cause = effect.outcome === "fails" ? `${formatList(rivals)} ${pluralize(rivals.length, "sets", "set")} ` : "";
-  return `${startSentence(describeWriteSequel(names, effect))}: ${cause}${fieldNames}`;
+  return `${startSentence(describeWriteOutcome(names, effect))}: ${cause}${fieldNames}`;
 }
 
 /** A clause such as "the next upgrade of release web will fail". The outcome must not be `none`. */
-export function describeWriteSequel(names: ManagerNameSettings, { origin, outcome }: WriteEffect): string {
+export function describeWriteOutcome(names: ManagerNameSettings, { origin, outcome }: WriteEffect): string {
   const { kind, entry, source, undo = { isCertain: false, at: "apply" } } = origin;
   const actor = getOriginActor(origin, names);
   const sourceName = source && formatOriginSource(source);

@@ -89,7 +89,9 @@ export function simulateResolution(
     return { failure: "the object could not be created on an empty cluster" };
   if (!reachesIntent(dispute, proposal, applied, state.object))
     return { failure: "the apply would not end with that value" };
-  const sequel = getOrCompute(getSequels(jointDisputes), applied, () => createSequel(jointDisputes, applied, state));
+  const followUp = getOrCompute(getFollowUps(jointDisputes), applied, () =>
+    createFollowUpApplies(jointDisputes, applied, state),
+  );
   return {
     get failsDiffCheck() {
       return !passesDiffCheck(dispute, proposal, prepared);
@@ -97,11 +99,11 @@ export function simulateResolution(
     get nextApply() {
       return proposal.leaving === "lookup" || proposal.leaving === "create-only"
         ? "holds"
-        : playNextApply(dispute, sequel);
+        : playNextApply(dispute, followUp);
     },
     get laterEdit() {
       const readsOwnValue = proposal.leaving === "lookup" && replacesOwnValueByLookup(dispute);
-      return readsOwnValue || proposal.leaving === "create-only" ? "ignored" : playLaterEdit(dispute, sequel);
+      return readsOwnValue || proposal.leaving === "create-only" ? "ignored" : playLaterEdit(dispute, followUp);
     },
   };
 }
@@ -187,7 +189,7 @@ function readSentValue({ object, kind }: Snapshot, path: FieldPath): Value | und
 }
 
 /** What follows the apply of some resolutions. Each prediction covers all of their fields, and is made on demand. */
-interface Sequel {
+interface FollowUpApplies {
   readonly applied: Snapshot;
   readonly state: ObjectState;
   /** The snapshot of the next apply, if nothing else changes. */
@@ -200,9 +202,9 @@ interface Sequel {
 
 type Writer = Dispute["field"]["managers"][number];
 
-const getSequels = memoize((_: readonly Dispute[]) => new Map<Snapshot, Sequel>());
+const getFollowUps = memoize((_: readonly Dispute[]) => new Map<Snapshot, FollowUpApplies>());
 
-function createSequel(disputes: readonly Dispute[], applied: Snapshot, state: ObjectState): Sequel {
+function createFollowUpApplies(disputes: readonly Dispute[], applied: Snapshot, state: ObjectState): FollowUpApplies {
   const { type, resetFields } = applied.kind;
   const original = disputes[0]?.snapshot ?? applied;
   const next = toNextSnapshot(original, applied, state);
@@ -270,15 +272,15 @@ export function looksLikeSingleWrite({ snapshot, field, behavior, authorship }: 
   return behavior === "former" && authorship.changedBy !== "them" && !isStillActive;
 }
 
-function playNextApply(dispute: Dispute, sequel: Sequel): NextApply {
-  const { applied, state } = sequel;
+function playNextApply(dispute: Dispute, followUp: FollowUpApplies): NextApply {
+  const { applied, state } = followUp;
   const { kind, field } = dispute;
   if (kind === "lost-item" || (kind === "excluded" && field.managers.length === 0)) return "holds";
   const hasOptedOut =
     findOptOutAnnotation(dispute.snapshot, field.managers) && !findOptOutAnnotation(applied, field.managers);
   // The annotation only asks the platform to stop.
   if (hasOptedOut) return "contestedIfRewritten";
-  if (kind !== "excluded" && !isContestedAfterRewrite(dispute, sequel)) {
+  if (kind !== "excluded" && !isContestedAfterRewrite(dispute, followUp)) {
     // That the file has today's items of a program says nothing of those that it writes next.
     const isStillSent =
       readSentValue(applied, field.path) !== undefined && findIgnoredField(applied, field.path)?.isApplied !== false;
@@ -290,7 +292,7 @@ function playNextApply(dispute: Dispute, sequel: Sequel): NextApply {
   return willBeWrittenBack(dispute.snapshot, field) ? "contested" : "contestedIfRewritten";
 }
 
-function isContestedAfterRewrite(dispute: Dispute, { applied, state, getAfterRewrite }: Sequel): boolean {
+function isContestedAfterRewrite(dispute: Dispute, { applied, state, getAfterRewrite }: FollowUpApplies): boolean {
   const { path, managers } = dispute.field;
   const { type } = applied.kind;
   const [writer] = managers;
@@ -324,7 +326,7 @@ function predictNextValue(
   return equalValues(storedValue, live) ? varyValue(live) : live;
 }
 
-function playLaterEdit(dispute: Dispute, { applied, next, getAfterEdit }: Sequel): LaterEdit {
+function playLaterEdit(dispute: Dispute, { applied, next, getAfterEdit }: FollowUpApplies): LaterEdit {
   const path = findPathAfterResolution(dispute, applied);
   const { object, kind } = next;
   const keys = toKeyPath(object.value, toWrittenPath(next, path), kind.type);

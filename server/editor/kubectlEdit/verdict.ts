@@ -4,7 +4,7 @@ import { shiftRange } from "../../../shared/manifest/model.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { formatCount, lowerFirst, toSanitizedLine } from "../../../shared/util/text.ts";
 import type { FileFinding, LocatedLens } from "../../applyUnit/types/public.ts";
-import { describeWriteSequel, type EditExplanation, findGravestEffect } from "../../checks/printers/public.ts";
+import { describeWriteOutcome, type EditExplanation, findGravestEffect } from "../../checks/printers/public.ts";
 import type { EditedObject, UncomparedObject } from "./editedObjects.ts";
 
 export interface ExplainedObject extends EditedObject {
@@ -79,7 +79,7 @@ export function judgeSaving(objects: readonly ExplainedObject[]): EditVerdict {
   const fieldCount = explanations.reduce((sum, { changedFieldCount }) => sum + changedFieldCount, 0);
   if (fieldCount === 0 || snapshot === undefined) return { icon: "information", headline: "No change so far", place };
   const effect = findGravestEffect(explanations.flatMap((explanation) => explanation.effect ?? []));
-  const detail = effect && describeWriteSequel(snapshot.names, effect);
+  const detail = effect && describeWriteOutcome(snapshot.names, effect);
   return { icon: "changes", headline: `Saving changes ${formatCount(fieldCount, "field")}`, detail, place };
 }
 
