@@ -21,40 +21,40 @@ export interface UnitEvidence {
 }
 
 /**
- * What the cluster says about a unit compared with a rival. `apart`: they do not apply the same live objects.
- * `contradicted`: the live objects match only the rival in some respect, and never only this unit. `confirmed`: they
+ * What the cluster says about a unit compared with a competitor. `apart`: they do not apply the same live objects.
+ * `contradicted`: the live objects match only the competitor in some respect, and never only this unit. `confirmed`: they
  * match only this unit in some respect. `tied`: they do not tell the two apart.
  */
-export type Rivalry = "apart" | "contradicted" | "confirmed" | "tied";
+export type UnitComparison = "apart" | "contradicted" | "confirmed" | "tied";
 
-export function compareWithRival(unit: UnitEvidence, rival: UnitEvidence): Rivalry {
+export function compareWithCompetitor(unit: UnitEvidence, competitor: UnitEvidence): UnitComparison {
   const ownObjects = indexLiveObjects(unit);
-  const rivalObjects = indexLiveObjects(rival);
+  const competitorObjects = indexLiveObjects(competitor);
   const pairs = [...ownObjects].flatMap(([id, own]) => {
-    const other = rivalObjects.get(id);
+    const other = competitorObjects.get(id);
     return other === undefined ? [] : { own, other };
   });
   // If the units share at most half of the smaller unit's objects, they are different applications that merely include
   // a few common objects.
-  if (2 * pairs.length <= Math.min(listOwnObjects(unit).length, listOwnObjects(rival).length)) return "apart";
+  if (2 * pairs.length <= Math.min(listOwnObjects(unit).length, listOwnObjects(competitor).length)) return "apart";
   if (unit.isUpToDate || pairs.length < ownObjects.size) return "confirmed";
-  if (isTracked(unit) !== isTracked(rival)) {
+  if (isTracked(unit) !== isTracked(competitor)) {
     if (isTracked(unit)) return "confirmed";
-    // Only the rival tracks the live objects. That rules out this unit only if it has a deployer. A unit without one
-    // may be the rival's base, or may have been used to install the rival in the first place.
+    // Only the competitor tracks the live objects. That rules out this unit only if it has a deployer. A unit without one
+    // may be the competitor's base, or may have been used to install the competitor in the first place.
     if (unit.deployer !== undefined) return "contradicted";
   }
   const hasField = (test: (own: boolean | undefined, other: boolean | undefined) => boolean): boolean =>
     pairs.some(({ own, other }) => {
       const ownFields = compareFields(own);
-      const rivalFields = compareFields(other);
-      return [...ownFields.keys(), ...rivalFields.keys()].some((field) =>
-        test(ownFields.get(field), rivalFields.get(field)),
+      const competitorFields = compareFields(other);
+      return [...ownFields.keys(), ...competitorFields.keys()].some((field) =>
+        test(ownFields.get(field), competitorFields.get(field)),
       );
     });
   if (hasField((own, other) => own === true && other !== true)) return "confirmed";
   if (hasField((own, other) => other === true && own !== true)) return "contradicted";
-  // The rival may be a plain base, and this unit an overlay that only adds fields. If the live objects do not have
+  // The competitor may be a plain base, and this unit an overlay that only adds fields. If the live objects do not have
   // those added values, the cluster does not run this unit.
   const addsFields = hasField((own, other) => own === false && other === undefined);
   return addsFields && !hasField((own, other) => other === false && own === undefined) ? "contradicted" : "tied";
@@ -79,7 +79,10 @@ export function chooseOverlayByCluster(candidates: readonly UnitEvidence[]): num
     : [];
   return chooseOnly(
     existing.filter(
-      (unit) => !existing.some((rival) => rival !== unit && compareWithRival(unit, rival) === "contradicted"),
+      (unit) =>
+        !existing.some(
+          (competitor) => competitor !== unit && compareWithCompetitor(unit, competitor) === "contradicted",
+        ),
     ),
   );
 }

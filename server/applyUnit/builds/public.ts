@@ -7,7 +7,7 @@
 
 export { listRenderProblems } from "./buildFailures.ts";
 export { parseChartCrds } from "./chartCrds.ts";
-export { chooseOverlayByCluster, compareWithRival, type UnitEvidence } from "./clusterEvidence.ts";
+export { chooseOverlayByCluster, compareWithCompetitor, type UnitEvidence } from "./clusterEvidence.ts";
 export { type FileUnit, findUnitProblem, isOwnUnit, listBuilds, type UnitBuild } from "./fileUnits.ts";
 export { buildOverriddenValueHover } from "./overriddenHover.ts";
 export { adaptHoverToSource, findRenderedFieldAt } from "./sourceHover.ts";

@@ -32,12 +32,12 @@ import { storeController, unknownObjectKey, withTracking } from "../simulation/a
 import { placeDeployer } from "../simulation/usualNamespaces.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { listUnitPaths, type Sides } from "./changedInputs.ts";
+import { listDeclarationAppliers } from "./competingDeclarations.ts";
 import { readDataKinds } from "./dataKinds.ts";
 import { findDeployment } from "./deployedObjects.ts";
 import { deploySame, getClusterIdentity } from "./namesakes.ts";
 import { readWrittenObjects } from "./objectVersions.ts";
 import { isUnreadableText } from "./removedObjects.ts";
-import { listDeclarationAppliers } from "./rivalDeclarations.ts";
 import { describeStorage, listUnknownReleases, type UnknownRelease, unknownClaim } from "./unknownCharts.ts";
 
 export interface CascadedObject extends PrunedObject {

@@ -8,14 +8,14 @@ import { type ApplyUnit, getToolProfile } from "../../desiredState/deployers/pub
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { FileClosure, Sides } from "./changedInputs.ts";
-import { deploySame, getClusterIdentity } from "./namesakes.ts";
 import {
-  createRivalLister,
+  createCompetitorLister,
   type Declaration,
   isAppliedByDeployer,
   listDeclarationAppliers,
   rankDeclaration,
-} from "./rivalDeclarations.ts";
+} from "./competingDeclarations.ts";
+import { deploySame, getClusterIdentity } from "./namesakes.ts";
 
 export type UnitUse =
   /** A deployer applies it, the user has named it, or its repository has no deployer. */
@@ -59,8 +59,8 @@ export function createUnitUses(
 ): UnitUses {
   const { head, base, revision } = sides;
   const usesById = new Map<string, UnitUse>();
-  const listHeadRivals = createRivalLister(head, revision.root);
-  const listBaseRivals = createRivalLister(base, revision.folder);
+  const listHeadCompetitors = createCompetitorLister(head, revision.root);
+  const listBaseCompetitors = createCompetitorLister(base, revision.folder);
 
   function getUse(unit: ApplyUnit): UnitUse {
     return getOrCompute(usesById, unit.id, () => {
@@ -115,9 +115,9 @@ export function createUnitUses(
     }
     if (former === undefined && (hasLeftDeployer(unit) || isLeftOutOfSource(head, unit.declaredAt.file)))
       return "unread";
-    // Check the rival declarations in the base too. The change may have moved the declaration that is in use, so that
-    // it is no longer a rival of this copy in the head.
-    return isOutranked(listHeadRivals(unit)) || (former !== undefined && isOutranked(listBaseRivals(former)))
+    // Check the competing declarations in the base too. The change may have moved the declaration that is in use, so that
+    // it is no longer a competitor of this copy in the head.
+    return isOutranked(listHeadCompetitors(unit)) || (former !== undefined && isOutranked(listBaseCompetitors(former)))
       ? "superseded"
       : "byHand";
   }
@@ -159,15 +159,19 @@ export function createUnitUses(
   }
 
   /**
-   * Whether a rival is more likely to be the declaration in the cluster. At equal rank, the one that the change edits
-   * wins. A rival whose file is deleted does not count.
+   * Whether a competitor is more likely to be the declaration in the cluster. At equal rank, the one that the change edits
+   * wins. A competitor whose file is deleted does not count.
    */
-  function isOutranked([own, ...rivals]: readonly [Declaration, ...Declaration[]]): boolean {
+  function isOutranked([own, ...competitors]: readonly [Declaration, ...Declaration[]]): boolean {
     const getFile = ({ unit }: Declaration): string => toWorkingTreePath(revision, unit.declaredAt.file);
     const isEdited = (declaration: Declaration): boolean => revision.changedFiles.includes(getFile(declaration));
-    const remaining = rivals.filter((rival) => head.files.index.findDeclaredIn(getFile(rival)).length > 0);
+    const remaining = competitors.filter(
+      (competitor) => head.files.index.findDeclaredIn(getFile(competitor)).length > 0,
+    );
     return remaining.some(
-      (rival) => (rankDeclaration(rival) - rankDeclaration(own) || Number(isEdited(rival)) - Number(isEdited(own))) > 0,
+      (competitor) =>
+        (rankDeclaration(competitor) - rankDeclaration(own) || Number(isEdited(competitor)) - Number(isEdited(own))) >
+        0,
     );
   }
 
@@ -186,7 +190,7 @@ export function createUnitUses(
             other.declaredAt.file === declaredAt.file &&
             getClusterIdentity(other) === getClusterIdentity(unit),
         );
-    const [first] = listHeadRivals(unit).toSorted(
+    const [first] = listHeadCompetitors(unit).toSorted(
       (a, b) => rankDeclaration(b) - rankDeclaration(a) || (a.unit.id < b.unit.id ? -1 : 1),
     );
     return first?.unit === unit ? undefined : first?.unit;

@@ -6,7 +6,7 @@
 import path from "node:path";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { chooseOverlayByCluster, compareWithRival } from "../../applyUnit/builds/public.ts";
+import { chooseOverlayByCluster, compareWithCompetitor } from "../../applyUnit/builds/public.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import { confirmInnerOverlays } from "../selection/confirmInnerOverlays.ts";
 import { dropFormerFolders } from "../selection/formerFolders.ts";
@@ -32,7 +32,7 @@ export async function narrowByCluster(
       candidates.map((candidate) => readEvidence(planner, candidate, loadFormerTexts)),
     );
     const compete = readings.some((reading) =>
-      readings.some((other) => other !== reading && compareWithRival(reading, other) !== "apart"),
+      readings.some((other) => other !== reading && compareWithCompetitor(reading, other) !== "apart"),
     );
     const evidence = compete ? await Promise.all(readings.map((reading) => reading.readBeforeChange())) : readings;
     const chosen = candidates[chooseOverlayByCluster(evidence) ?? -1];

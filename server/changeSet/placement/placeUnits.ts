@@ -9,7 +9,7 @@ import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
-import { compareWithRival } from "../../applyUnit/builds/public.ts";
+import { compareWithCompetitor } from "../../applyUnit/builds/public.ts";
 import { setAside } from "../../applyUnit/plan/public.ts";
 import type { InputFileText, PlanOptions } from "../../applyUnit/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
@@ -27,8 +27,8 @@ import { LRUCache } from "../../io/caching/lruCache.ts";
 import { withNote } from "../ordering/model.ts";
 import { type PlannedSelection, type Planner, planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
+import { createCompetitorFinder } from "./competingUnits.ts";
 import { getDestinationId } from "./environments.ts";
-import { createRivalFinder } from "./rivalUnits.ts";
 import { type EvidenceReading, type FormerTexts, isNewUnit, readEvidence } from "./unitEvidence.ts";
 import { hasOwnLiveObject, isVariantOf, outlineUnit, type UnitOutline } from "./unitOutline.ts";
 
@@ -62,7 +62,7 @@ export function createUnitPlacer(
 ): PlanInCluster {
   const { catalog, files } = planner;
   const selectionsById = new Map(selections.map((selection) => [selection.unit.id, selection]));
-  const findRivals = createRivalFinder(planner, selections);
+  const findCompetitors = createCompetitorFinder(planner, selections);
   const outlinesById = new Map<string, Promise<UnitOutline>>();
   const verdictsById = new Map<string, Promise<OtherCluster | undefined>>();
   const proofsByDestination = new Map<string, Promise<boolean>>();
@@ -86,9 +86,9 @@ export function createUnitPlacer(
 
   /**
    * Whether the user named the unit, a file or folder that only this unit uses, or the file that declares the unit.
-   * Naming the declaring file's folder counts too, unless that folder also declares one of `rivals`.
+   * Naming the declaring file's folder counts too, unless that folder also declares one of `competitors`.
    */
-  function isNamed(unit: ApplyUnit, rivals: readonly ApplyUnit[] = [unit]): boolean {
+  function isNamed(unit: ApplyUnit, competitors: readonly ApplyUnit[] = [unit]): boolean {
     const { isRequested = false, inputs = [] } = selectionsById.get(unit.id) ?? {};
     const isOwnFile = (file: string): boolean =>
       unit.source.kind === "files" ||
@@ -107,8 +107,8 @@ export function createUnitPlacer(
     // units.
     if (unit.declaration === undefined || catalog.findUnitsUsing(file).length > 1) return false;
     const declaringInput = listSelectionsOf(file)[0]?.inputs.find((input) => getInputPath(input) === file);
-    const holdsRival = rivals.some(({ declaredAt }) => path.dirname(declaredAt.file) === path.dirname(file));
-    return declaringInput?.isNamed === true || (declaringInput?.isInNamedFolder === true && !holdsRival);
+    const holdsCompetitor = competitors.some(({ declaredAt }) => path.dirname(declaredAt.file) === path.dirname(file));
+    return declaringInput?.isNamed === true || (declaringInput?.isInNamedFolder === true && !holdsCompetitor);
   }
 
   function listParents(unit: ApplyUnit): readonly ApplyUnit[] {
@@ -175,7 +175,7 @@ export function createUnitPlacer(
     const isChosen = (other: ApplyUnit): boolean => overlays.some((overlay) => matchesOverlay(other, overlay));
     if (!differs || isChosen(unit)) return undefined;
     if (objects.some(({ isLive }) => isLive)) {
-      const verdict = await judgeByRivals(outline, isChosen);
+      const verdict = await judgeByCompetitors(outline, isChosen);
       if (verdict !== undefined || hasOwnLiveObject(outline)) return verdict;
     }
     if (
@@ -198,37 +198,43 @@ export function createUnitPlacer(
     });
   }
 
-  async function judgeByRivals(
+  async function judgeByCompetitors(
     outline: UnitOutline,
     isChosen: (unit: ApplyUnit) => boolean,
   ): Promise<OtherCluster | undefined> {
     const { unit, objects } = outline;
     const lineageIds = new Set(listUnitAndAncestors(unit).map(({ id }) => id));
-    const rivals = findRivals(unit, objects, await listTrackers(unit)).filter(({ id }) => !lineageIds.has(id));
-    // A unit that matched the cluster before the change runs here, which saves planning its rivals.
-    if (rivals.length > 1 && (await (await getEvidence(unit)).readBeforeChange()).isUpToDate) return undefined;
-    for (const rival of rivals) {
-      const [own, other] = await Promise.all([getEvidence(unit), getEvidence(rival)]);
-      if (compareWithRival(own, other) === "apart" || isNamed(unit, [rival])) continue;
-      const rivalry = compareWithRival(await own.readBeforeChange(), await other.readBeforeChange());
-      const isRuledOut = rivalry === "contradicted" || (rivalry === "tied" && isChosen(rival));
-      if (rivalry === "tied") competitorsById.set(unit.id, rival.name);
-      if (!isRuledOut || (await mayBeAddedBeside(unit, rival, isChosen(rival)))) continue;
-      const reason = `${unit.name} seems to be for another cluster: this one runs ${rival.name}`;
-      return { runsHere: false, evidence: "rival", reason, ...(isChosen(rival) && { isChosenByUser: true }) };
+    const competitors = findCompetitors(unit, objects, await listTrackers(unit)).filter(
+      ({ id }) => !lineageIds.has(id),
+    );
+    // A unit that matched the cluster before the change runs here, which saves planning its competitors.
+    if (competitors.length > 1 && (await (await getEvidence(unit)).readBeforeChange()).isUpToDate) return undefined;
+    for (const competitor of competitors) {
+      const [own, other] = await Promise.all([getEvidence(unit), getEvidence(competitor)]);
+      if (compareWithCompetitor(own, other) === "apart" || isNamed(unit, [competitor])) continue;
+      const comparison = compareWithCompetitor(await own.readBeforeChange(), await other.readBeforeChange());
+      const isRuledOut = comparison === "contradicted" || (comparison === "tied" && isChosen(competitor));
+      if (comparison === "tied") competitorsById.set(unit.id, competitor.name);
+      if (!isRuledOut || (await mayBeAddedBeside(unit, competitor, isChosen(competitor)))) continue;
+      const reason = `${unit.name} seems to be for another cluster: this one runs ${competitor.name}`;
+      return { runsHere: false, evidence: "competitor", reason, ...(isChosen(competitor) && { isChosenByUser: true }) };
     }
     return undefined;
   }
 
   /**
-   * Whether the unit may be new and in the same folder as its rival, so that both are for this cluster. Without a base
+   * Whether the unit may be new and in the same folder as its competitor, so that both are for this cluster. Without a base
    * revision, even a committed unit may be new.
    */
-  async function mayBeAddedBeside(unit: ApplyUnit, rival: ApplyUnit, isRivalChosen: boolean): Promise<boolean> {
-    if (unit.deployer === undefined || path.dirname(unit.declaredAt.file) !== path.dirname(rival.declaredAt.file))
+  async function mayBeAddedBeside(
+    unit: ApplyUnit,
+    competitor: ApplyUnit,
+    isCompetitorChosen: boolean,
+  ): Promise<boolean> {
+    if (unit.deployer === undefined || path.dirname(unit.declaredAt.file) !== path.dirname(competitor.declaredAt.file))
       return false;
-    const isOtherObject = rival.deployer !== undefined && rival.deployer.name !== unit.deployer.name;
-    return (isOtherObject && !change.hasBase && !isRivalChosen) || isNew(unit);
+    const isOtherObject = competitor.deployer !== undefined && competitor.deployer.name !== unit.deployer.name;
+    return (isOtherObject && !change.hasBase && !isCompetitorChosen) || isNew(unit);
   }
 
   /** Lists the names of the deployer objects that last applied the unit's live objects. */
@@ -268,15 +274,15 @@ export function createUnitPlacer(
     const lacksNamespace = errorCodes.has(namespaceMissing.code);
     const hasOwnError = [...errorCodes].some((code) => code !== namespaceMissing.code && code !== unknownKind.code);
     if (hasOwnError || !(lacksNamespace || change.hasBase)) return undefined;
-    for (const rival of findRivals(unit, objects, [])) {
-      const other = await getOutline(rival);
+    for (const competitor of findCompetitors(unit, objects, [])) {
+      const other = await getOutline(competitor);
       const isInstallable = lacksNamespace && other.differs && other.errorCodes.size === 0;
-      if (!isVariantOf(outline, other) || !(hasOwnLiveObject(other) || isInstallable) || isNamed(unit, [rival]))
+      if (!isVariantOf(outline, other) || !(hasOwnLiveObject(other) || isInstallable) || isNamed(unit, [competitor]))
         continue;
-      if ((await isNew(unit)) && !(lacksNamespace && (await isNew(rival)))) continue;
+      if ((await isNew(unit)) && !(lacksNamespace && (await isNew(competitor)))) continue;
       const missing = lacksNamespace ? "neither its objects nor their namespace are" : "none of its objects is";
       const reason = `${unit.name} seems to be for another cluster: ${missing} in this one`;
-      return { runsHere: false, evidence: "absent", reason, ...(isChosen(rival) && { isChosenByUser: true }) };
+      return { runsHere: false, evidence: "absent", reason, ...(isChosen(competitor) && { isChosenByUser: true }) };
     }
     return undefined;
   }
@@ -297,7 +303,7 @@ export function createUnitPlacer(
     }
     const competitor = (await getOutline(unit)).errorCodes.size > 0 ? competitorsById.get(unit.id) : undefined;
     if (competitor === undefined) return { ...planned, selection, plan };
-    const note = `${unit.name} and ${competitor} apply the same objects, so one may be for another cluster. ${formatNextStep(adviseOnOtherCluster({ evidence: "rival" }))}`;
+    const note = `${unit.name} and ${competitor} apply the same objects, so one may be for another cluster. ${formatNextStep(adviseOnOtherCluster({ evidence: "competitor" }))}`;
     return { ...planned, selection, plan: withNote(plan, note) };
   };
 }

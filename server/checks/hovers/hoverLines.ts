@@ -144,12 +144,12 @@ export function describeField(
   const subject = { ...ownerContext, change };
   const ignoredField = findIgnoredField(snapshot, path);
   const note = effect ?? (isReported && ignoredField?.isApplied ? escapeMarkdown(ignoredField.because) : undefined);
-  const rivalLines = findings.some(({ contested }) => contested !== undefined)
+  const otherOwnerLines = findings.some(({ contested }) => contested !== undefined)
     ? describeEntries(subject, livePath, true)
     : [];
-  if (rivalLines.length > 0)
+  if (otherOwnerLines.length > 0)
     return {
-      lines: [...staleLines, ...(note === undefined ? [] : [note]), ...rivalLines],
+      lines: [...staleLines, ...(note === undefined ? [] : [note]), ...otherOwnerLines],
       mayNameChange: change !== undefined,
     };
   const isUnchanged = !isReported && effect === undefined;

@@ -101,7 +101,7 @@ function describeOwnersBelow(subject: OwnerDescriptionContext, path: FieldPath, 
   const owners = findFieldOwners(live, path, kind.type).descendantOwners.toSorted((a, b) => b.fields - a.fields);
   const [main, second] = owners;
   if (main === undefined || owners.some(({ entry }) => isOwnEntry(subject, entry))) {
-    const entries = owners.slice(0, maxRivalLines).map(({ entry }) => formatEntry(subject, entry));
+    const entries = owners.slice(0, maxOtherOwnerLines).map(({ entry }) => formatEntry(subject, entry));
     return { fact: formatBold(countsLine), details: [joinParts(...entries, formatPlace(subject))] };
   }
   const value = valueAtPath(live.object, path, kind.type);
@@ -129,7 +129,7 @@ export function describeCoOwners(subject: OwnerDescriptionContext, path: FieldPa
 }
 
 /** Limits the entries below a conflict's diff, which takes several lines itself. */
-const maxRivalLines = 2;
+const maxOtherOwnerLines = 2;
 
 /**
  * The exact entries of a field's other owners, or else of the applier. `isNamed`: a finding's message has named the
@@ -145,9 +145,9 @@ export function describeEntries(
     ({ entry }) => entry,
   );
   const allOthers = new Set([...otherOwners, ...descendantOwners.filter((entry) => !isOwnEntry(subject, entry))]);
-  const rivals = allOthers.size > 0 ? [...allOthers] : applierEntries;
-  const lines = rivals
-    .slice(0, maxRivalLines)
+  const listed = allOthers.size > 0 ? [...allOthers] : applierEntries;
+  const lines = listed
+    .slice(0, maxOtherOwnerLines)
     .map((entry, index) =>
       joinParts(
         formatEntry(
@@ -161,7 +161,7 @@ export function describeEntries(
         formatPlace(subject),
       ),
     );
-  return [...lines, ...describeFurtherOwners(subject, rivals.slice(maxRivalLines))];
+  return [...lines, ...describeFurtherOwners(subject, listed.slice(maxOtherOwnerLines))];
 }
 
 function describeOtherOwner(

@@ -31,8 +31,9 @@ export function describeWriteEffects(names: ManagerNameSettings, effects: readon
 
 function describeEffect(names: ManagerNameSettings, effect: WriteEffect): string {
   const fieldNames = formatFieldPaths(effect.paths.map((path) => ({ path })));
-  const rivals = [...new Set(effect.conflictsWith.map((manager) => getManagerDisplayName(manager, names)))];
-  const cause = effect.outcome === "fails" ? `${formatList(rivals)} ${pluralize(rivals.length, "sets", "set")} ` : "";
+  const competitors = [...new Set(effect.conflictsWith.map((manager) => getManagerDisplayName(manager, names)))];
+  const cause =
+    effect.outcome === "fails" ? `${formatList(competitors)} ${pluralize(competitors.length, "sets", "set")} ` : "";
   return `${startSentence(describeWriteOutcome(names, effect))}: ${cause}${fieldNames}`;
 }
 

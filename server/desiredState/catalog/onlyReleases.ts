@@ -148,8 +148,8 @@ export function createOnlyReleaseFinder(
     if (releases === undefined || releases.length === 0) return undefined;
     const chart = await describeChart(request);
     if (chart === undefined) return undefined;
-    const [release, rival] = await listCandidates(request, chart, releases, context);
-    if (release === undefined || rival !== undefined) return undefined;
+    const [release, second] = await listCandidates(request, chart, releases, context);
+    if (release === undefined || second !== undefined) return undefined;
     // If the release's objects also carry the label of another chart that is not a dependency of this chart, the
     // release belongs to a parent chart.
     if (listChartNames(release).some((name) => name !== chart.name && !chart.dependencyNames.includes(name)))

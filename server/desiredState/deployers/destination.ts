@@ -23,19 +23,19 @@ export interface OtherCluster {
   /**
    * - `destination`: its deployer names a cluster that is not proven to be this one.
    * - `same-name`: this cluster's deployer object of that name is another one of the repository.
-   * - `rival`: another unit applies the same objects, and fits the live ones better.
+   * - `competitor`: another unit applies the same objects, and fits the live ones better.
    * - `absent`: its objects are missing here, unlike those of another variant.
    * - `parent`: the unit that applies its deployer object is for another cluster.
    * - `hub`: it declares units that deploy to this cluster from another one.
    */
-  readonly evidence: "destination" | "same-name" | "rival" | "absent" | "parent" | "hub";
+  readonly evidence: "destination" | "same-name" | "competitor" | "absent" | "parent" | "hub";
   readonly reason: string;
   /** Set if the user's `overlay` setting agrees, which puts the unit out of scope. */
   readonly isChosenByUser?: boolean;
 }
 
 export function adviseOnOtherCluster({ evidence }: Pick<OtherCluster, "evidence">): NextStep {
-  return evidence === "rival" || evidence === "absent"
+  return evidence === "competitor" || evidence === "absent"
     ? 'To decide it yourself, set "overlay" in .field-ownership.yaml, or name the folder'
     : {
         text: 'Check that with its own --context, or set "context" for its path in .field-ownership.yaml',

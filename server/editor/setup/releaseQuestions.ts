@@ -206,10 +206,10 @@ function findInstalled(
   installed: readonly ReleaseRecord[],
 ): ReleaseRecord | undefined {
   const isAnyNamespace = namespace === undefined || namespace.isUnknown;
-  const [match, rival] = installed.filter(
+  const [match, second] = installed.filter(
     (candidate) => candidate.name === release && (isAnyNamespace || candidate.namespace === namespace.text),
   );
-  return rival === undefined ? match : undefined;
+  return second === undefined ? match : undefined;
 }
 
 /** Takes from the cluster what the command leaves to a variable. Undefined if the cluster does not show it. */

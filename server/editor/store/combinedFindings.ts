@@ -89,12 +89,13 @@ export function reviseFindings(
   const keptByField = groupByEachKey(keptFindings, listRowFieldIds);
   const added = planned.flatMap(({ plan, finding }) => {
     if (finding.file !== file || isSaid(finding)) return [];
-    const rivalsPerField = listRowFieldIds(finding).map(
+    const competitorsPerField = listRowFieldIds(finding).map(
       (id) => keptByField.get(id)?.filter((own) => mayBeOfUnit(own, plan)) ?? [],
     );
     const isAsGrave = (own: FileFinding): boolean => compareSeverities(own.severity, finding.severity) <= 0;
-    if (rivalsPerField.length > 0 && rivalsPerField.every((rivals) => rivals.some(isAsGrave))) return [];
-    for (const own of rivalsPerField.flat())
+    if (competitorsPerField.length > 0 && competitorsPerField.every((competitors) => competitors.some(isAsGrave)))
+      return [];
+    for (const own of competitorsPerField.flat())
       if (compareSeverities(own.severity, finding.severity) >= 0) overruled.add(identifyFinding(own));
     return toShownFinding(finding, plan);
   });

@@ -143,8 +143,8 @@ function takeConsecutive(rollouts: readonly Rollout[]): readonly Rollout[] {
   const rolloutsByNumber = groupBy(numbered, ({ revision }) => revision);
   const consecutive: Rollout[] = [];
   for (let number = numbered.reduce((highest, { revision }) => Math.max(highest, revision), 0); ; number--) {
-    const [rollout, rival] = rolloutsByNumber.get(number) ?? [];
-    if (rollout === undefined || rival !== undefined) return consecutive;
+    const [rollout, second] = rolloutsByNumber.get(number) ?? [];
+    if (rollout === undefined || second !== undefined) return consecutive;
     consecutive.push(rollout);
   }
 }

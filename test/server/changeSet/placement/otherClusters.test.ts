@@ -221,7 +221,7 @@ describe("overlays of one base", () => {
     expect((await checkEnvironments(root, "-R -f .", prod)).units).toContain("overlays/prod: fail");
   });
 
-  test("a change to another environment is set aside, although its rival is not in the run", async () => {
+  test("a change to another environment is set aside, although its competitor is not in the run", async () => {
     const { root, write } = repositoryWith(files);
     write("overlays/test/kustomization.yaml", overlay("new"));
     expect((await checkEnvironments(root, "-R -f . --changed-since HEAD", prod)).units).toEqual([

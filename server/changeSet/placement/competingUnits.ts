@@ -10,16 +10,16 @@ import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { searchObjectNames } from "../../io/files/public.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 
-/** Each rival is planned, so only those with the most objects in common are compared. */
-const maxRivals = 10;
-/** A file or object name that more units than this share, such as a common component, does not indicate a rival. */
+/** Each competitor is planned, so only those with the most objects in common are compared. */
+const maxCompetitors = 10;
+/** A file or object name that more units than this share, such as a common component, does not indicate a competitor. */
 const maxUnitsPerObject = 100;
 
 /**
- * Returns a function that lists a unit's rivals. A rival is another unit that uses the same files, declares objects
+ * Returns a function that lists a unit's competitors. A competitor is another unit that uses the same files, declares objects
  * with the same names, or is recorded on the live objects as their deployer.
  */
-export function createRivalFinder(
+export function createCompetitorFinder(
   { catalog }: Workspace,
   selections: readonly UnitSelection[],
 ): (
@@ -44,10 +44,10 @@ export function createRivalFinder(
       .filter(({ length }) => 4 * length > ownObjects.length)
       .sort((a, b) => b.length - a.length)
       .map(([other]) => other);
-    const rivals = [...trackers.flatMap(catalog.findDeployedUnitsNamed), ...byCommonObjects].filter(
+    const competitors = [...trackers.flatMap(catalog.findDeployedUnitsNamed), ...byCommonObjects].filter(
       ({ id }) => id !== unit.id,
     );
-    return uniqueById(rivals).slice(0, maxRivals);
+    return uniqueById(competitors).slice(0, maxCompetitors);
   };
 }
 

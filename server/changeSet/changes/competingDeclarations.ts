@@ -17,10 +17,10 @@ export interface Declaration {
 }
 
 /**
- * Returns a function that lists a unit's own declaration, and then its rivals: they have its name, its cluster and its
+ * Returns a function that lists a unit's own declaration, and then its competitors: they have its name, its cluster and its
  * sources.
  */
-export function createRivalLister(
+export function createCompetitorLister(
   tree: UnitTree,
   root: string,
 ): (unit: ApplyUnit) => readonly [Declaration, ...Declaration[]] {
@@ -35,7 +35,7 @@ export function createRivalLister(
   });
   return (unit) => {
     const own = describe(unit);
-    // If a deployer applies this declaration, it is the one in the cluster, and so has no rivals.
+    // If a deployer applies this declaration, it is the one in the cluster, and so has no competitors.
     if (unit.deployer === undefined || own.isDeployed) return [own];
     const identity = identify(unit);
     const namesakes = tree.catalog
