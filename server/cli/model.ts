@@ -1,7 +1,7 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
 import type { ToolFlag } from "../../shared/deployCommand/command.ts";
-import type { Hidden } from "../applyUnit/hiding/public.ts";
+import type { Hidden } from "../applyUnit/masking/public.ts";
 import { getRunVerdict, listReasonsNotChecked, listSentObjects } from "../applyUnit/plan/public.ts";
 import type { ChangedFile, Plan } from "../applyUnit/types/public.ts";
 import type { ApplyUnit } from "../desiredState/deployers/public.ts";

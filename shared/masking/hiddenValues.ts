@@ -38,12 +38,12 @@ export type Secrets = readonly {
   readonly isByName: boolean;
 }[];
 
-export interface HidingOptions {
+export interface MaskingOptions {
   /** Shows what is hidden only by its name. */
   readonly showsHidden?: true | undefined;
 }
 
-interface HiderOptions extends HidingOptions {
+interface HiderOptions extends MaskingOptions {
   /** These are no secret although a Secret has them too, such as the name of a Service. */
   readonly publicTexts?: ReadonlySet<string>;
 }
@@ -62,7 +62,7 @@ export interface ValueHider {
   listByName(value: Value | undefined, path: FieldPath): readonly string[];
 }
 
-export interface Hiding {
+export interface Masking {
   /** For the values of files and renderings. */
   readonly written: ValueHider;
   /** For the values that were read from the cluster. */
@@ -122,11 +122,11 @@ export function maskFormerTemplate(template: Value, live: Value, digest: KeyedHa
   return replaceFormerSecrets(template, valueAt(live, "spec", "template"), (text) => maskLine(text, digest));
 }
 
-export function decideHiding(
+export function decideMasking(
   secrets: Readonly<Record<"written" | "live", Secrets>>,
   digest: KeyedHashFunction,
   options: HiderOptions = {},
-): Hiding {
+): Masking {
   const written = createHider(secrets.written, digest, options);
   const live = createHider([...secrets.written, ...secrets.live], digest, options);
   return {
@@ -138,10 +138,10 @@ export function decideHiding(
 }
 
 /** The decision for objects of the cluster that are shown without any file. `stored` are their releases' secrets. */
-export function decideLiveHiding(
+export function decideLiveMasking(
   objects: readonly (Value | undefined)[],
   digest: KeyedHashFunction,
-  { stored = [], ...options }: HidingOptions & { readonly stored?: Secrets } = {},
+  { stored = [], ...options }: MaskingOptions & { readonly stored?: Secrets } = {},
 ): ValueHider {
   const publicTexts = new Set(objects.flatMap((object) => stringAt(object, "metadata", "name") ?? []));
   const secrets = objects.flatMap((object) => collectSecrets(object));

@@ -50,7 +50,7 @@ function listEllipses(sentence: string): readonly number[] {
 
 /**
  * Finds the words at which a value was cut. In a sentence about a hidden value they are hidden whatever they are, since
- * hiding only those that match would confirm the start of a guess.
+ * masking only those that match would confirm the start of a guess.
  */
 export const findCutWords: SecretSearch = (sentence) =>
   !sentence.includes("…")

@@ -72,14 +72,14 @@ function getText(node: YamlNode | undefined): string | undefined {
 function reduceLine(line: string, markings: readonly Marking[]): string {
   const indentation = line.length - line.trimStart().length;
   let result = line.slice(0, indentation);
-  let isHiding = false;
+  let isMasking = false;
   for (let column = indentation; column < line.length; column++) {
     const character = line.charAt(column);
     const isUnmarked = markings[column] === "unmarked";
     if (isUnmarked && character === "#") return `${result}# •••`;
     const isShown = markings[column] === "shown" || (isUnmarked && " -:,[]{}".includes(character));
-    if (isShown || !isHiding) result += isShown ? character : "•••";
-    isHiding = !isShown;
+    if (isShown || !isMasking) result += isShown ? character : "•••";
+    isMasking = !isShown;
   }
   return result;
 }

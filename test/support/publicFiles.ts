@@ -26,7 +26,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "analysis/public.ts",
     "builds/public.ts",
     "edits/public.ts",
-    "hiding/public.ts",
+    "masking/public.ts",
     "liveState/public.ts",
     "openFiles/public.ts",
     "plan/public.ts",

@@ -1,4 +1,4 @@
-/** Collects what `applyUnit/hiding` needs to know of an object once its snapshot is gone. */
+/** Collects what `applyUnit/masking` needs to know of an object once its snapshot is gone. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { collectFormerSecrets, collectSecrets, markAsStored } from "../../../shared/masking/hiddenValues.ts";

@@ -6,7 +6,7 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
-import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
+import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import type {
@@ -92,7 +92,7 @@ export interface Plan {
    */
   readonly isUnaffected?: true;
   /** Set by `hidePlan`: its decision, for what a command predicts from the plan's snapshots. */
-  readonly hiding?: Hiding;
+  readonly masking?: Masking;
   /** What the deployer leaves in the cluster after the predicted failure of an object, as a sentence. */
   readonly afterFailure?: string | undefined;
   /** What else the apply needs to succeed, and is not predicted. Each is a clause that follows "if". */

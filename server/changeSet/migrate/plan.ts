@@ -16,7 +16,7 @@ import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
-import { createPredictionHider } from "../../applyUnit/hiding/public.ts";
+import { createPredictionHider } from "../../applyUnit/masking/public.ts";
 import { listSentObjects, type SentObject } from "../../applyUnit/plan/public.ts";
 import type { Plan } from "../../applyUnit/types/public.ts";
 import { describeMigrationEffects } from "../../checks/printers/public.ts";
@@ -90,7 +90,7 @@ export interface MigrationOptions {
  * plain files migrate one by one.
  */
 export function planMigration(plan: Plan, { folder, isForced, getFileName }: MigrationOptions): MigrationPlan {
-  const { unit, release, hiding } = plan;
+  const { unit, release, masking } = plan;
   const objects = listSentObjects([plan]);
   const listSnapshots = (sentObjects: readonly SentObject[]): readonly Snapshot[] =>
     sentObjects.flatMap(({ snapshot }) => snapshot ?? []);
@@ -107,14 +107,14 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
     // A chart renders as a whole or not at all, so a gap in it cannot mean that objects are missing.
     const hasUnknownObjects = release === undefined && gaps.length > 0;
     applyMigrations.push(
-      planSingleApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects, hiding }),
+      planSingleApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects, masking }),
     );
   } else {
     for (const [name, fileObjects] of groupBy(objects, ({ file }) => getFileName(file))) {
       const source: MigrationSource = ["-f", name === "<stdin>" ? "-" : name];
       const hasUnknownObjects = gaps.some(({ file }) => getFileName(file) === name);
       applyMigrations.push(
-        planSingleApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects, hiding }),
+        planSingleApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects, masking }),
       );
     }
   }
@@ -126,14 +126,14 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
 
 interface ApplyFacts extends Pick<MigrationOptions, "isForced"> {
   readonly hasUnknownObjects: boolean;
-  readonly hiding: Plan["hiding"];
+  readonly masking: Plan["masking"];
 }
 
 function planSingleApplyMigration(
   name: string,
   source: MigrationSource,
   snapshots: readonly Snapshot[],
-  { isForced, hasUnknownObjects, hiding }: ApplyFacts,
+  { isForced, hasUnknownObjects, masking }: ApplyFacts,
 ): MigrationPlan {
   const predictions = snapshots.flatMap((snapshot) => {
     const migration = predictMigration(snapshot);
@@ -149,7 +149,7 @@ function planSingleApplyMigration(
   const undoPatches = predictions.flatMap(({ snapshot }) => buildUndoPatch(snapshot) ?? []);
   const migratedObjects = predictions.map(({ snapshot, migration }) => {
     const conflictPaths = "problem" in migration ? [] : migration.conflicts.map(({ path }) => path);
-    return createPredictionHider(snapshot, hiding).redact(toMigratedObject(name, snapshot, migration), conflictPaths);
+    return createPredictionHider(snapshot, masking).redact(toMigratedObject(name, snapshot, migration), conflictPaths);
   });
   // Offer no commands if any object lacks an undo patch or would be harmed. A single command applies all the objects,
   // so that object cannot be left out.

@@ -5,7 +5,7 @@
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
+import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import type { PatchCommand } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -14,7 +14,7 @@ import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { describeUnknownApplier } from "../../../shared/ownership/wording/words.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { createPredictionHider } from "../../applyUnit/hiding/public.ts";
+import { createPredictionHider } from "../../applyUnit/masking/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import {
   allManagers,
@@ -67,7 +67,7 @@ export function planObjectRetirement(
   file: string,
   givenSnapshot: Snapshot,
   managerName: string,
-  hiding?: Hiding,
+  masking?: Masking,
 ): RetiredObject | undefined {
   const snapshot = withDeployerRole(givenSnapshot, managerName);
   const { applier, live } = snapshot;
@@ -110,7 +110,7 @@ export function planObjectRetirement(
   const retirement = planRetirement(snapshot, entries);
   const { step, withheld, obstacle } = retirement;
   if (step === undefined && withheld.length === 0 && obstacle === undefined) return undefined;
-  const { redact, hideConsequence } = createPredictionHider(snapshot, hiding);
+  const { redact, hideConsequence } = createPredictionHider(snapshot, masking);
   const { immediate, ofNextApply, ...sentences } = previewRetirement(snapshot, retirement);
   const removedPaths = (step?.removed ?? []).map(({ path }) => path);
   const preview = {

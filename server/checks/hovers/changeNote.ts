@@ -1,7 +1,7 @@
 /** The hover's words on when a field's own value changed, which the workload's rollouts tell. */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { decideLiveHiding, maskFormerTemplate } from "../../../shared/masking/hiddenValues.ts";
+import { decideLiveMasking, maskFormerTemplate } from "../../../shared/masking/hiddenValues.ts";
 import { findLastChange, isInRevisions } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
 import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import type { FieldOutcomeContext } from "../../../shared/ownership/wording/fieldOutcome.ts";
@@ -33,7 +33,7 @@ export function findChangeNote(context: ChangeContext, path: FieldPath): ChangeN
   const change = findLastChange(live, maskedRollouts, path, kind.type);
   if (change === undefined) return {};
   const isPrivate = change.formerValue !== undefined && isPrivateValue?.(change.path, change.formerValue);
-  const { mask } = decideLiveHiding([live.object, ...rollouts.map(({ template }) => template)], hashWithProcessKey);
+  const { mask } = decideLiveMasking([live.object, ...rollouts.map(({ template }) => template)], hashWithProcessKey);
   const { value, formerValue } = change;
   const shown = {
     ...change,

@@ -3,17 +3,17 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
+import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { findValueOrigin } from "../../../shared/ownership/owners/origin/findOrigin.ts";
 import { getRecordedType } from "../../../shared/ownership/owners/recordedType.ts";
 import { listEvidentControllers } from "../../../shared/ownership/owners/roleEvidence.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { findLastChange } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
-import { type Hidden, hideLiveObjects } from "../../applyUnit/hiding/public.ts";
+import { type Hidden, hideLiveObjects } from "../../applyUnit/masking/public.ts";
 import { type LiveObjectWithSchema, listFieldOwners, printLiveObjectWithOwners } from "../../checks/printers/public.ts";
 import { createOutputFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags/flags.ts";
-import { hidingFlags } from "../flags/hidingFlags.ts";
+import { maskingFlags } from "../flags/maskingFlags.ts";
 import { withClusterRecords } from "../objects/clusterRecords.ts";
 import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../objects/liveObjects.ts";
 import { type ReleaseReadFlags, releaseReadFlags } from "../objects/namedObjects.ts";
@@ -23,7 +23,7 @@ import { toJsonManager } from "../reports/jsonReport.ts";
 import { printLine, printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import { watchObjects } from "../watch/watchObjects.ts";
 
-interface BlameOptions extends LiveObjectOptions, ReleaseReadFlags, HidingOptions {
+interface BlameOptions extends LiveObjectOptions, ReleaseReadFlags, MaskingOptions {
   readonly output: "text" | "json";
   readonly watches: boolean;
   readonly showsStatus: boolean;
@@ -57,7 +57,7 @@ export const blameCommand: CliCommand<BlameOptions> = {
     "See who keeps changing an object": "deployment/web -n shop --watch",
   },
   notes: "Exit codes: 0 done, 1 an object was not found, 2 bad usage or input, 3 no answer or no permission.",
-  ...combineFlags(liveObjectFlags, watchFlags, releaseReadFlags, hidingFlags, createOutputFlags("text", "json")),
+  ...combineFlags(liveObjectFlags, watchFlags, releaseReadFlags, maskingFlags, createOutputFlags("text", "json")),
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);
     if (options.watches) {

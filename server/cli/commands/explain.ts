@@ -6,12 +6,12 @@ import { decodeText } from "../../io/files/public.ts";
 import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
-import { hidingFlags } from "../flags/hidingFlags.ts";
+import { maskingFlags } from "../flags/maskingFlags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { exitCodes } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 
-const sourceFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags, hidingFlags);
+const sourceFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags, maskingFlags);
 
 export const explainCommand: CliCommand<{ readonly sources: CheckOptions | undefined }> = {
   name: "explain",

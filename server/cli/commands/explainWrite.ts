@@ -1,14 +1,14 @@
 /** The `explain-write` command: predicts how a write request would change a live object and its field ownership. */
 
-import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
+import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
-import { hideWrite } from "../../applyUnit/hiding/public.ts";
+import { hideWrite } from "../../applyUnit/masking/public.ts";
 import { parseRequestBody } from "../../applyUnit/queries/public.ts";
 import { failWith } from "../exitCode.ts";
 import type { CheckOptions, ClusterFlags } from "../flags/arguments.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags/flags.ts";
-import { hidingFlags } from "../flags/hidingFlags.ts";
+import { maskingFlags } from "../flags/maskingFlags.ts";
 import { readInputs } from "../inputs/inputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import {
@@ -23,7 +23,7 @@ import { formatWriteReport } from "../reports/writeReport.ts";
 interface ExplainWriteOptions
   extends ClusterFlags,
     ReleaseReadFlags,
-    HidingOptions,
+    MaskingOptions,
     Pick<CheckOptions, "output">,
     Omit<WriteRequest, "body" | "manager"> {
   /** The target, such as "deployment/web"; undefined if the body names it. */
@@ -38,7 +38,7 @@ const sharedFlags = combineFlags(
   managerFlags,
   clusterFlags,
   releaseReadFlags,
-  hidingFlags,
+  maskingFlags,
   createOutputFlags("text", "json"),
 );
 

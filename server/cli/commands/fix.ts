@@ -16,7 +16,7 @@ import { describeCommandsToRunFirst, describeUnitOutcomes, describeUnownedFields
 import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
-import { hidingFlags } from "../flags/hidingFlags.ts";
+import { maskingFlags } from "../flags/maskingFlags.ts";
 import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { printLine, shouldUseColor } from "../terminal/printable.ts";
@@ -30,7 +30,7 @@ interface FixOptions extends CheckOptions {
   readonly writesFiles: boolean;
 }
 
-const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags, colorFlags, hidingFlags);
+const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags, colorFlags, maskingFlags);
 
 export const fixCommand: CliCommand<FixOptions> = {
   name: "fix",

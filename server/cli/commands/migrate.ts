@@ -28,7 +28,7 @@ import {
   strictFlags,
 } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags/flags.ts";
-import { hidingFlags } from "../flags/hidingFlags.ts";
+import { maskingFlags } from "../flags/maskingFlags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { runRetire } from "../migrate/retire.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
@@ -40,7 +40,7 @@ const sharedFlags = combineFlags(
   managerFlags,
   createOutputFlags("text", "json"),
   colorFlags,
-  hidingFlags,
+  maskingFlags,
   strictFlags,
 );
 

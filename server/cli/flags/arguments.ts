@@ -2,7 +2,7 @@
 
 import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
 import type { applyMethods } from "../../../shared/manifest/pathRules.ts";
-import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
+import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import type { Severity } from "../../../shared/ownership/model/finding.ts";
 import type { UnitFilter } from "../../applyUnit/types/public.ts";
 import type { SkipOptions } from "../../desiredState/deployers/public.ts";
@@ -27,7 +27,7 @@ export interface ClusterFlags {
 }
 
 /** The options of `check`. */
-export interface CheckOptions extends ClusterFlags, HidingOptions {
+export interface CheckOptions extends ClusterFlags, MaskingOptions {
   /** Files, folders and `-` for stdin, in the order given. */
   readonly inputs: readonly string[];
   readonly recursive: boolean;

@@ -12,7 +12,7 @@ import {
   strictFlags,
 } from "./flagGroups.ts";
 import { combineFlags, type FlagGroup, type ParsedFlags, putInSection, UsageError } from "./flags.ts";
-import { hidingFlags } from "./hidingFlags.ts";
+import { maskingFlags } from "./maskingFlags.ts";
 
 const failOnLevels = ["error", "data-loss", "warning", "information", "hint", "never"] as const;
 
@@ -123,7 +123,7 @@ export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(
   colorFlags,
   fullCommandFlags,
   verboseFlags,
-  hidingFlags,
+  maskingFlags,
   strictFlags,
   ciFlags,
 );

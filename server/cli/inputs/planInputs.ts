@@ -3,7 +3,7 @@
 import path from "node:path";
 import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
-import { type Hidden, hidePlan } from "../../applyUnit/hiding/public.ts";
+import { type Hidden, hidePlan } from "../../applyUnit/masking/public.ts";
 import {
   countActions,
   formatUnitCounts,

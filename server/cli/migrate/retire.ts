@@ -32,7 +32,7 @@ export async function runRetire(
       for (const { file, object, snapshot } of listSentObjects([plan])) {
         if (snapshot === undefined || !isSelected(object, retire.object)) continue;
         selectedCount++;
-        const retired = planObjectRetirement(getFileName(file), snapshot, retire.manager, plan.hiding);
+        const retired = planObjectRetirement(getFileName(file), snapshot, retire.manager, plan.masking);
         // Two units may apply the same object. The map's key removes the duplicate, so that the object is patched only
         // once.
         if (retired !== undefined) objectsByIdentity.set(JSON.stringify(retired.patch ?? retired.object), retired);

@@ -13,7 +13,7 @@ import {
 import { formatObjectKey, formatShortFieldPath, oldErrorNote } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import type { HiddenFinding } from "../../applyUnit/hiding/public.ts";
+import type { HiddenFinding } from "../../applyUnit/masking/public.ts";
 import { describeUnit, type FindingOccurrence, getSubject } from "../../applyUnit/plan/public.ts";
 import type { Plan, PlanFinding } from "../../applyUnit/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";

@@ -11,7 +11,7 @@ import { composeAdviceWithCommand, type Severity } from "../../../shared/ownersh
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
-import type { Hidden } from "../../applyUnit/hiding/public.ts";
+import type { Hidden } from "../../applyUnit/masking/public.ts";
 import {
   type ActionCounts,
   countActions,

@@ -1,7 +1,7 @@
 /** The text and JSON reports of `explain-write`: the verdict, each field with its owners, and the consequences. */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { Hidden } from "../../applyUnit/hiding/public.ts";
+import type { Hidden } from "../../applyUnit/masking/public.ts";
 import type { ExplainedWrite } from "../../applyUnit/types/public.ts";
 import { describeChangedFields, type WriteExplanation } from "../../checks/printers/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";

@@ -10,7 +10,7 @@ import { scopeFlags } from "../flags/ciFlags.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
 import type { FlagGroup } from "../flags/flags.ts";
 import { combineFlags, type ParsedFlags } from "../flags/flags.ts";
-import { hidingFlags } from "../flags/hidingFlags.ts";
+import { maskingFlags } from "../flags/maskingFlags.ts";
 import type { PlanRun } from "../model.ts";
 import { isAdoptedPlan, printAdoptionSteps } from "../reports/adoptedReleases.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
@@ -110,5 +110,5 @@ export const resolveInputFlags: FlagGroup<Omit<CheckOptions, "output" | "color" 
   managerFlags,
   applyMethodFlags,
   scopeFlags,
-  hidingFlags,
+  maskingFlags,
 );

@@ -6,8 +6,8 @@
 import {
   collectFormerSecrets,
   collectSecrets,
-  decideHiding,
-  type HidingOptions,
+  decideMasking,
+  type MaskingOptions,
   type Secrets,
 } from "../../../shared/masking/hiddenValues.ts";
 import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
@@ -37,13 +37,13 @@ export interface ObjectEventReader {
 
 const maxSecrets = 10_000;
 
-export function createObjectEventReader(type: SchemaType, { showsHidden }: HidingOptions = {}): ObjectEventReader {
+export function createObjectEventReader(type: SchemaType, { showsHidden }: MaskingOptions = {}): ObjectEventReader {
   let last: LiveLookupResult | undefined;
   let mayHaveSkipped = false;
   let trackFights = createFightTracker();
   let secrets: Secrets = [];
 
-  /** Both versions hide the same texts, or hiding would look like a change. A former secret stays hidden. */
+  /** Both versions hide the same texts, or masking would look like a change. A former secret stays hidden. */
   function hideValues(versions: readonly [LiveObject, LiveObject]): readonly [LiveObject, LiveObject] {
     const newSecrets = [
       ...versions.flatMap(({ object }) => collectSecrets(object)),
@@ -53,7 +53,7 @@ export function createObjectEventReader(type: SchemaType, { showsHidden }: Hidin
       [...newSecrets, ...secrets].map((secret) => [`${secret.isByName} ${secret.text}`, secret]),
     );
     secrets = [...secretsById.values()].slice(0, maxSecrets);
-    const { live } = decideHiding({ written: [], live: secrets }, hashWithProcessKey, { showsHidden });
+    const { live } = decideMasking({ written: [], live: secrets }, hashWithProcessKey, { showsHidden });
     const hide = (version: LiveObject): LiveObject => ({ ...version, object: live.mask(version.object, []) });
     return [hide(versions[0]), hide(versions[1])];
   }

@@ -1,7 +1,7 @@
 /** `blame --watch`: prints the events of live objects on stdout, and the state of the connection on stderr. */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
+import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { LiveObjectWithSchema } from "../../checks/printers/public.ts";
 import { type ClusterTarget, maxWatches, type ObjectKey, type WatchListener } from "../../io/cluster/ports.ts";
@@ -14,7 +14,7 @@ import { describeWatchEvent } from "./eventText.ts";
 import { createObjectEventReader, type WatchEvent } from "./objectEvents.ts";
 import { createStatusFolder } from "./statusFolding.ts";
 
-type WatchOptions = ClusterFlags & HidingOptions & { readonly output: "text" | "json"; readonly showsStatus: boolean };
+type WatchOptions = ClusterFlags & MaskingOptions & { readonly output: "text" | "json"; readonly showsStatus: boolean };
 
 /** Runs until the process is interrupted. Resolves to an exit code only if an object cannot be watched. */
 export async function watchObjects(
@@ -94,7 +94,7 @@ interface ObjectWatch {
 
 function createListener(
   { key, subject, printEvents, onFailure }: ObjectWatch,
-  options: HidingOptions,
+  options: MaskingOptions,
   { stderr, now }: CliEnvironment,
 ): WatchListener {
   const name = formatObjectKey(key);

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
-import { decideLiveHiding } from "../../../shared/masking/hiddenValues.ts";
+import { decideLiveMasking } from "../../../shared/masking/hiddenValues.ts";
 import { replaceMaskTokens } from "../../../shared/masking/tokens.ts";
 
 function hide(plain: unknown): unknown {
   const value = fromPlainJson(plain);
-  const masked = decideLiveHiding([value], (bytes) => bytes.join("")).mask(value, []);
+  const masked = decideLiveMasking([value], (bytes) => bytes.join("")).mask(value, []);
   return JSON.parse(replaceMaskTokens(printJson(masked), () => "*"));
 }
 

@@ -15,7 +15,7 @@ import {
   type NextApply,
 } from "../../../checks/resolutions/public.ts";
 import type { Consequence } from "../../../checks/rules/public.ts";
-import { hiddenValueWarning } from "../../hiding/choices.ts";
+import { hiddenValueWarning } from "../../masking/choices.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution } from "../../types/resolutions.ts";
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { describeLastChange } from "../../../../server/checks/printers/lastChange.ts";
 import { hashWithProcessKey } from "../../../../server/io/files/processDigest.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
-import { decideLiveHiding } from "../../../../shared/masking/hiddenValues.ts";
+import { decideLiveMasking } from "../../../../shared/masking/hiddenValues.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { findLastChange } from "../../../../shared/ownership/owners/rollouts/lastChange.ts";
 import { listRollouts } from "../../../../shared/ownership/owners/rollouts/rollouts.ts";
@@ -17,7 +17,7 @@ function tell(
   { pointer = "image", isPartial = false } = {},
 ): string | undefined {
   const versions = [workload, ...revisions].map(fromPlainJson);
-  const { mask } = decideLiveHiding(versions, hashWithProcessKey);
+  const { mask } = decideLiveMasking(versions, hashWithProcessKey);
   const [object = null, ...shownRevisions] = versions.map((version) => mask(version, []));
   const type = findBundledKind("apps/v1", workload.kind)?.type;
   if (type === undefined) throw new Error(`no schema for ${workload.kind}`);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { hidePlan } from "../../../../server/applyUnit/hiding/public.ts";
+import { hidePlan } from "../../../../server/applyUnit/masking/public.ts";
 import { assemblePlan } from "../../../../server/applyUnit/plan/fragment.ts";
 import { estimatedRemovalsNote } from "../../../../server/applyUnit/plan/planFile.ts";
 import type { ObjectFinding, PlanFinding } from "../../../../server/applyUnit/types/findings.ts";

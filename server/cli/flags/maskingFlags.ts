@@ -1,9 +1,9 @@
 /** The flag that shows what is hidden only by its name. No file or variable stands in for it. */
 
-import type { HidingOptions } from "../../../shared/masking/hiddenValues.ts";
+import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import type { FlagGroup } from "./flags.ts";
 
-export const hidingFlags: FlagGroup<HidingOptions> = {
+export const maskingFlags: FlagGroup<MaskingOptions> = {
   flags: [
     {
       name: "show-hidden",

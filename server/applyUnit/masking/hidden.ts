@@ -1,4 +1,4 @@
-/** The type by which a printer demands that its input has been through the hiding. */
+/** The type by which a printer demands that its input has been through the masking. */
 
 import type { PlanFinding } from "../types/findings.ts";
 

@@ -6,7 +6,7 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isList, isMap, listScalarTexts, type Value } from "../../../shared/fieldpath/value.ts";
-import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
+import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import { createQuoteSearch, findCutWords, replaceQuotedValues } from "../../../shared/masking/quotedValues.ts";
 import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { isPlainText } from "../../../shared/masking/settingValues.ts";
@@ -31,42 +31,42 @@ export interface ObjectQuotes {
 }
 
 export function createObjectQuotes(
-  hiding: Hiding,
+  masking: Masking,
   { secrets, rows = [] }: Pick<PlannedObject, "secrets" | "rows">,
 ): ObjectQuotes {
   if (secrets?.versions === undefined)
     return {
       listFieldTexts: () => noFieldTexts,
       differsInNamedValue: () => false,
-      search: hiding.written.search,
+      search: masking.written.search,
       isEmpty: true,
     };
   const { written, stored, type } = secrets.versions;
   const baseTextsByPath = new Map(
-    rows.flatMap(({ path, base }) => (base === undefined ? [] : [[printPath(path), hiding.live.list(base, path)]])),
+    rows.flatMap(({ path, base }) => (base === undefined ? [] : [[printPath(path), masking.live.list(base, path)]])),
   );
   const allTexts = [
-    ...hiding.written.list(written, []),
-    ...stored.flatMap((value) => hiding.live.list(value, [])),
+    ...masking.written.list(written, []),
+    ...stored.flatMap((value) => masking.live.list(value, [])),
     ...[...baseTextsByPath.values()].flat(),
   ];
   const searchAll = createQuoteSearch(allTexts.filter((text) => !isPlainText(text)));
   let shownText: string | undefined;
   const isShown = (text: string): boolean => {
-    shownText ??= listTextsAndKeys(hiding.written.mask(written, [])).join("\n");
+    shownText ??= listTextsAndKeys(masking.written.mask(written, [])).join("\n");
     return shownText.includes(text);
   };
   return {
     isEmpty: allTexts.length === 0,
     search: (text) => [
-      ...hiding.written.search(text),
+      ...masking.written.search(text),
       ...searchAll(text).filter(({ start, end }) => !isShown(text.slice(start, end))),
     ],
     differsInNamedValue: (paths) =>
       allTexts.length > 0 &&
       paths.some((path) => {
-        const mine = { hider: hiding.written, value: valueAtPath(written, path, type) };
-        const theirs = { hider: hiding.live, value: valueAtPath(stored[0], path, type) };
+        const mine = { hider: masking.written, value: valueAtPath(written, path, type) };
+        const theirs = { hider: masking.live, value: valueAtPath(stored[0], path, type) };
         function hasOwnText(side: typeof mine, other: typeof mine): boolean {
           const otherTexts = new Set(other.hider.list(other.value, path));
           return side.hider.listByName(side.value, path).some((text) => !otherTexts.has(text));
@@ -76,9 +76,9 @@ export function createObjectQuotes(
     listFieldTexts(paths) {
       const fields = allTexts.length === 0 ? [] : paths.filter((path) => path.length > 0);
       return {
-        written: fields.flatMap((path) => hiding.written.list(valueAtPath(written, path, type), path)),
+        written: fields.flatMap((path) => masking.written.list(valueAtPath(written, path, type), path)),
         live: fields.flatMap((path) => [
-          ...stored.flatMap((value) => hiding.live.list(valueAtPath(value, path, type), path)),
+          ...stored.flatMap((value) => masking.live.list(valueAtPath(value, path, type), path)),
           ...(baseTextsByPath.get(printPath(path)) ?? []),
         ]),
       };

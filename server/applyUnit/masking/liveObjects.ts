@@ -4,8 +4,8 @@ import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
 import {
   collectSecrets,
-  decideLiveHiding,
-  type HidingOptions,
+  decideLiveMasking,
+  type MaskingOptions,
   markAsStored,
   maskFormerTemplate,
   type ValueHider,
@@ -21,7 +21,7 @@ const templatePath = fieldPath("spec", "template");
 /** Equal values get equal tokens, so the objects can still be compared with their records. */
 export function hideLiveObjects(
   objects: readonly LiveObjectWithSchema[],
-  { showsHidden }: HidingOptions,
+  { showsHidden }: MaskingOptions,
 ): readonly Hidden<LiveObjectWithSchema>[] {
   const versions = objects.flatMap(({ live, rollouts = [], units = [] }) => [
     live.live.object,
@@ -31,7 +31,7 @@ export function hideLiveObjects(
   const stored = objects
     .flatMap(({ units = [] }) => units)
     .flatMap(({ released, storedSecrets = [] }) => markAsStored([...collectSecrets(released), ...storedSecrets]));
-  const hider = decideLiveHiding(versions, hashWithProcessKey, { showsHidden, stored });
+  const hider = decideLiveMasking(versions, hashWithProcessKey, { showsHidden, stored });
   return objects.map((object) => {
     const { live, rollouts, units, findAdmissionChange } = object;
     return markHidden<LiveObjectWithSchema>({

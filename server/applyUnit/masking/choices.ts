@@ -3,7 +3,7 @@
 import { listScalarTexts, type Value } from "../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { shiftRange } from "../../../shared/manifest/model.ts";
-import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
+import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import { replaceRanges, replaceWithDots } from "../../../shared/masking/ranges.ts";
 import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { createPartSearch, createSourceRedactor } from "../../../shared/masking/sourceValues.ts";
@@ -19,7 +19,7 @@ import { createSentenceRedactor, type FieldTexts, redactSentences } from "./quot
 
 /** `texts` are those of the fields that the choice decides, and `searchOthers` finds those of the other fields. */
 export function hidePreview<Shown extends Preview>(
-  hiding: Hiding,
+  masking: Masking,
   preview: Shown,
   texts: FieldTexts,
   searchOthers: SecretSearch,
@@ -34,23 +34,23 @@ export function hidePreview<Shown extends Preview>(
   const hasHiddenPatch = redacted.commands.some(({ hasHiddenValues, patch }) => hasHiddenValues && patch);
   return {
     ...redacted,
-    files: hideFiles(hiding, preview.files, texts),
+    files: hideFiles(masking, preview.files, texts),
     publicTexts: preview.publicTexts.map((text) => replaceWithDots(text, searchOwn(text))),
     options: redacted.options.map((option) => ({ ...option, arguments: option.arguments.map(maskArgument) })),
-    effects: hideEffects(hiding, preview.effects, searchOthers),
+    effects: hideEffects(masking, preview.effects, searchOthers),
     ...((hasHiddenPatch || writesHiddenValue(preview.files, texts)) && { writesHiddenValue: true }),
   };
 }
 
 export function hideEffects(
-  hiding: Hiding,
+  masking: Masking,
   effects: readonly ObjectEffects[],
-  searchOthers: SecretSearch = hiding.written.search,
+  searchOthers: SecretSearch = masking.written.search,
 ): readonly ObjectEffects[] {
   return effects.map(({ consequences, incidental, ...rest }) => {
     const hiddenByOriginal = new Map<Consequence, Consequence>();
     const hide = (one: Consequence): Consequence =>
-      getOrCompute(hiddenByOriginal, one, () => hideConsequence(hiding, one, searchOthers));
+      getOrCompute(hiddenByOriginal, one, () => hideConsequence(masking, one, searchOthers));
     return {
       ...rest,
       consequences: consequences.map(hide),
@@ -59,41 +59,41 @@ export function hideEffects(
   });
 }
 
-export function hideConsequence(hiding: Hiding, consequence: Consequence, searchOthers: SecretSearch): Consequence {
+export function hideConsequence(masking: Masking, consequence: Consequence, searchOthers: SecretSearch): Consequence {
   const { path, change, text } = consequence;
   const { before, after } = change ?? {};
-  const texts = { written: hiding.written.list(after, path), live: hiding.live.list(before, path) };
+  const texts = { written: masking.written.list(after, path), live: masking.live.list(before, path) };
   const redacted = { ...consequence, text: createSentenceRedactor(texts, searchOthers)(text) };
   if (texts.written.length + texts.live.length === 0) return redacted;
   return {
     ...redacted,
     change: {
-      before: before === undefined ? undefined : hiding.live.mask(before, path),
-      after: after === undefined ? undefined : hiding.written.mask(after, path, searchKeptLines(hiding, before)),
+      before: before === undefined ? undefined : masking.live.mask(before, path),
+      after: after === undefined ? undefined : masking.written.mask(after, path, searchKeptLines(masking, before)),
     },
   };
 }
 
 /** A merge brings lines of the live value into the result, and they stay the cluster's. */
-function searchKeptLines(hiding: Hiding, before: Value | undefined): SecretSearch {
+function searchKeptLines(masking: Masking, before: Value | undefined): SecretSearch {
   const liveLines = new Set(listScalarTexts(before).flatMap((text) => text.split("\n")));
   return (text) =>
     [...text.matchAll(/[^\n]+/g)].flatMap(({ 0: line, index }) =>
-      liveLines.has(line) ? hiding.live.search(line).map((range) => shiftRange(range, index)) : [],
+      liveLines.has(line) ? masking.live.search(line).map((range) => shiftRange(range, index)) : [],
     );
 }
 
 export const hiddenValueWarning = "writes a hidden value into a file, in plain text";
 
 /** `texts` are those of the fields with findings. */
-export function hideRewrite(hiding: Hiding, rewrite: Rewrite, texts: FieldTexts): Rewrite {
+export function hideRewrite(masking: Masking, rewrite: Rewrite, texts: FieldTexts): Rewrite {
   const { files, keptLive } = rewrite;
   const keptTexts: FieldTexts[] = [];
   const outcomes = keptLive?.outcomes.map((outcome) => {
     const { path = [], before, after } = outcome.edit ?? {};
-    const own = { written: hiding.written.list(before, path), live: hiding.live.list(after, path) };
+    const own = { written: masking.written.list(before, path), live: masking.live.list(after, path) };
     keptTexts.push(own);
-    const redacted = redactSentences(outcome, createSentenceRedactor(own, hiding.written.search));
+    const redacted = redactSentences(outcome, createSentenceRedactor(own, masking.written.search));
     const searchOwn = createPartSearch([...own.written, ...own.live]);
     return {
       ...redacted,
@@ -104,8 +104,8 @@ export function hideRewrite(hiding: Hiding, rewrite: Rewrite, texts: FieldTexts)
   const allTexts = joinFieldTexts([texts, ...keptTexts]);
   const { keptLive: _, ...rest } = rewrite;
   return {
-    ...redactSentences(rest, createSentenceRedactor(allTexts, hiding.written.search)),
-    files: hideFiles(hiding, files, allTexts),
+    ...redactSentences(rest, createSentenceRedactor(allTexts, masking.written.search)),
+    files: hideFiles(masking, files, allTexts),
     ...(keptLive && outcomes && { keptLive: { ...keptLive, outcomes } }),
   };
 }
@@ -114,12 +114,12 @@ export function joinFieldTexts(all: readonly FieldTexts[]): FieldTexts {
   return { written: all.flatMap(({ written }) => written), live: all.flatMap(({ live }) => live) };
 }
 
-function hideFiles(hiding: Hiding, files: Approved, { written, live }: FieldTexts): Approved {
+function hideFiles(masking: Masking, files: Approved, { written, live }: FieldTexts): Approved {
   const searchOwn = createPartSearch([...written, ...live]);
   const redact = createSourceRedactor({
-    hides: hiding.written.hides,
-    inAnyLine: hiding.written.search,
-    inNewLine: (line) => [...hiding.live.search(line), ...searchOwn(line)],
+    hides: masking.written.hides,
+    inAnyLine: masking.written.search,
+    inNewLine: (line) => [...masking.live.search(line), ...searchOwn(line)],
     outsideManifest: createPartSearch(written),
   });
   return withRedactor(files, redact);

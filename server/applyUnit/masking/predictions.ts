@@ -2,7 +2,12 @@
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { collectSecrets, decideHiding, type Hiding, type HidingOptions } from "../../../shared/masking/hiddenValues.ts";
+import {
+  collectSecrets,
+  decideMasking,
+  type Masking,
+  type MaskingOptions,
+} from "../../../shared/masking/hiddenValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { WriteExplanation } from "../../checks/printers/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
@@ -19,15 +24,15 @@ export interface PredictionHider {
   hideConsequence(consequence: Consequence): Consequence;
 }
 
-/** `unitHiding` is the decision of the snapshot's plan. Without it, only the object's own secrets count. */
-export function createPredictionHider(snapshot: Snapshot, unitHiding?: Hiding): PredictionHider {
+/** `unitMasking` is the decision of the snapshot's plan. Without it, only the object's own secrets count. */
+export function createPredictionHider(snapshot: Snapshot, unitMasking?: Masking): PredictionHider {
   const secrets = collectObjectSecrets(snapshot, true);
-  const hiding = unitHiding ?? decideHiding(secrets, hashWithProcessKey);
-  const quotes = createObjectQuotes(hiding, { secrets });
+  const masking = unitMasking ?? decideMasking(secrets, hashWithProcessKey);
+  const quotes = createObjectQuotes(masking, { secrets });
   return {
     redact: (node, paths = []) =>
       redactSentences(node, createSentenceRedactor(quotes.listFieldTexts(paths), quotes.search)),
-    hideConsequence: (consequence) => hideConsequence(hiding, consequence, quotes.search),
+    hideConsequence: (consequence) => hideConsequence(masking, consequence, quotes.search),
   };
 }
 
@@ -36,28 +41,31 @@ export function hideChanges(effects: readonly ObjectEffects[]): readonly ObjectE
   const changes = effects.flatMap(({ consequences }) => consequences);
   const collect = (side: "before" | "after") =>
     changes.flatMap(({ path, change }) => collectSecrets(change?.[side], path));
-  return hideEffects(decideHiding({ written: collect("after"), live: collect("before") }, hashWithProcessKey), effects);
+  return hideEffects(
+    decideMasking({ written: collect("after"), live: collect("before") }, hashWithProcessKey),
+    effects,
+  );
 }
 
 /** The write is the user's own, and no stranger's guess, so its values count as the cluster's. */
 export function hideWrite(
   snapshot: Snapshot,
   { fields, after, ...explanation }: WriteExplanation,
-  { showsHidden }: HidingOptions,
+  { showsHidden }: MaskingOptions,
 ): Hidden<WriteExplanation> {
   const secrets = collectObjectSecrets(snapshot, true);
   const live = [...secrets.live, ...collectSecrets(after?.object)];
-  const hiding = decideHiding({ written: secrets.written, live }, hashWithProcessKey, { showsHidden });
+  const masking = decideMasking({ written: secrets.written, live }, hashWithProcessKey, { showsHidden });
   const texts = joinFieldTexts(
     fields.map(({ path, before, after }) => ({
-      written: hiding.live.list(after, path),
-      live: hiding.live.list(before, path),
+      written: masking.live.list(after, path),
+      live: masking.live.list(before, path),
     })),
   );
   const mask = (value: Value | undefined, path: FieldPath): Value | undefined =>
-    value === undefined ? undefined : hiding.live.mask(value, path);
+    value === undefined ? undefined : masking.live.mask(value, path);
   return markHidden({
-    ...redactSentences(explanation, createSentenceRedactor(texts, hiding.live.search)),
+    ...redactSentences(explanation, createSentenceRedactor(texts, masking.live.search)),
     fields: fields.map((field) => ({
       ...field,
       before: mask(field.before, field.path),

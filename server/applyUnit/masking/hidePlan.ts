@@ -10,7 +10,12 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { Hunk } from "../../../shared/hunks/hunks.ts";
 import type { LineIndex } from "../../../shared/manifest/lineIndex.ts";
-import { collectSecrets, decideHiding, type Hiding, type HidingOptions } from "../../../shared/masking/hiddenValues.ts";
+import {
+  collectSecrets,
+  decideMasking,
+  type Masking,
+  type MaskingOptions,
+} from "../../../shared/masking/hiddenValues.ts";
 import { createTextSearch, type SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { createPartSearch, createSourceRedactor, type SourceRedactor } from "../../../shared/masking/sourceValues.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
@@ -29,14 +34,14 @@ import {
   redactSentences,
 } from "./quotes.ts";
 
-export function hidePlan(plan: Plan, options: HidingOptions = {}): Hidden<Plan> {
-  const hiding = decideForUnit(plan.objects, options);
+export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan> {
+  const masking = decideForUnit(plan.objects, options);
   const fieldTexts: FieldTexts[] = [];
   const chosenTexts: FieldTexts[] = [];
-  const chosenSearches = new Set<SecretSearch>([hiding.written.search]);
+  const chosenSearches = new Set<SecretSearch>([masking.written.search]);
 
   function hideObject(planned: PlannedObject): PlannedObject {
-    const quotes = createObjectQuotes(hiding, planned);
+    const quotes = createObjectQuotes(masking, planned);
     const ownTexts: FieldTexts[] = [];
     const findings = planned.findings.map((finding) => {
       const texts = quotes.listFieldTexts(finding.fields ?? [finding.path]);
@@ -50,7 +55,7 @@ export function hidePlan(plan: Plan, options: HidingOptions = {}): Hidden<Plan> 
       }
       const isHiddenByName = finding.isDisputed && quotes.differsInNamedValue(finding.fields ?? [finding.path]);
       return {
-        ...hideFinding(hiding, finding, decidedTexts, quotes.search),
+        ...hideFinding(masking, finding, decidedTexts, quotes.search),
         ...(isHiddenByName && { isHiddenByName }),
       };
     });
@@ -60,17 +65,17 @@ export function hidePlan(plan: Plan, options: HidingOptions = {}): Hidden<Plan> 
     return {
       ...redactSentences(rest, redact),
       findings,
-      rows: rows?.map((row) => hideRow(hiding, row)),
-      ...(states && { states: hideStates(hiding, states) }),
+      rows: rows?.map((row) => hideRow(masking, row)),
+      ...(states && { states: hideStates(masking, states) }),
     };
   }
 
   const objects = plan.objects.map(hideObject);
   const allTexts = joinFieldTexts(fieldTexts);
-  const redact = createSentenceRedactor(noFieldTexts, hiding.written.search);
+  const redact = createSentenceRedactor(noFieldTexts, masking.written.search);
   const redactSource = createSourceRedactor({
-    hides: hiding.written.hides,
-    inAnyLine: hiding.written.search,
+    hides: masking.written.hides,
+    inAnyLine: masking.written.search,
     inNewLine: () => [],
     outsideManifest: createPartSearch(allTexts.written),
   });
@@ -78,22 +83,22 @@ export function hidePlan(plan: Plan, options: HidingOptions = {}): Hidden<Plan> 
   const { recipe, rewrites, inputChanges } = plan;
   return markHidden({
     ...redactSentences(plan, redact),
-    hiding,
+    masking,
     objects,
     findings: redactSentences(plan.findings, redact),
     texts: hideTexts(plan.texts, redactSource),
     ...(inputChanges && { inputChanges: inputChanges.map((change) => hideInputChange(change, redactSource)) }),
-    ...(rewrites && { rewrites: rewrites.map((rewrite) => hideRewrite(hiding, rewrite, allTexts)) }),
+    ...(rewrites && { rewrites: rewrites.map((rewrite) => hideRewrite(masking, rewrite, allTexts)) }),
     ...(recipe && {
       recipe:
         recipe.kind === "tried"
-          ? hidePreview(hiding, recipe, joinFieldTexts(chosenTexts), searchChosen)
+          ? hidePreview(masking, recipe, joinFieldTexts(chosenTexts), searchChosen)
           : redactSentences(recipe, createSentenceRedactor(joinFieldTexts(chosenTexts), searchChosen)),
     }),
   });
 }
 
-function decideForUnit(objects: readonly PlannedObject[], { showsHidden }: HidingOptions): Hiding {
+function decideForUnit(objects: readonly PlannedObject[], { showsHidden }: MaskingOptions): Masking {
   const secrets = objects.map(({ secrets, states, rows = [], differsFromBase }) => {
     if (secrets !== undefined && !differsFromBase) return secrets;
     // These objects were not analyzed, or their rows compare two renderings.
@@ -109,38 +114,38 @@ function decideForUnit(objects: readonly PlannedObject[], { showsHidden }: Hidin
   });
   // Only the names of live objects count, or a stranger could make a guess public by naming an object so.
   const liveKeys = objects.flatMap(({ object, live }) => (live?.state === "live" ? object : []));
-  return decideHiding(
+  return decideMasking(
     { written: secrets.flatMap(({ written }) => written), live: secrets.flatMap(({ live }) => live) },
     hashWithProcessKey,
     { showsHidden, publicTexts: new Set(liveKeys.flatMap(({ name, namespace = name }) => [name, namespace])) },
   );
 }
 
-function hideRow(hiding: Hiding, row: PlanRow): PlanRow {
+function hideRow(masking: Masking, row: PlanRow): PlanRow {
   const { path, before, after, base } = row;
   return {
     ...row,
-    before: maskLive(hiding, before, path),
-    after: after === undefined ? undefined : hiding.maskResult(after, before, path),
-    base: maskLive(hiding, base, path),
+    before: maskLive(masking, before, path),
+    after: after === undefined ? undefined : masking.maskResult(after, before, path),
+    base: maskLive(masking, base, path),
   };
 }
 
-function maskLive(hiding: Hiding, value: Value | undefined, path: FieldPath): Value | undefined {
-  return value === undefined ? undefined : hiding.live.mask(value, path);
+function maskLive(masking: Masking, value: Value | undefined, path: FieldPath): Value | undefined {
+  return value === undefined ? undefined : masking.live.mask(value, path);
 }
 
-function hideStates(hiding: Hiding, states: BeforeAfterStates): BeforeAfterStates {
+function hideStates(masking: Masking, states: BeforeAfterStates): BeforeAfterStates {
   const { before, after } = states;
   return {
     ...states,
-    before: before && { ...before, object: hiding.live.mask(before.object, []) },
-    after: after && { ...after, object: hiding.maskResult(after.object, before?.object, []) },
+    before: before && { ...before, object: masking.live.mask(before.object, []) },
+    after: after && { ...after, object: masking.maskResult(after.object, before?.object, []) },
   };
 }
 
 function hideFinding(
-  hiding: Hiding,
+  masking: Masking,
   finding: ObjectFinding<PlanFinding>,
   texts: FieldTexts,
   searchOthers: SecretSearch,
@@ -151,17 +156,17 @@ function hideFinding(
   const hideHunk = ({ file, live, ...hunk }: Hunk): Hunk => ({
     ...hunk,
     // A hunk is a part of its field, and may lack the name that made it secret.
-    file: file === undefined ? undefined : hiding.written.mask(file, hunk.path, searches.written),
-    live: live === undefined ? undefined : hiding.live.mask(live, hunk.path, searches.live),
+    file: file === undefined ? undefined : masking.written.mask(file, hunk.path, searches.written),
+    live: live === undefined ? undefined : masking.live.mask(live, hunk.path, searches.live),
   });
   return {
     ...redacted,
-    ...(diff && { diff: hideDiff(diff, texts, hiding.written.search) }),
+    ...(diff && { diff: hideDiff(diff, texts, masking.written.search) }),
     ...(dispute && {
       dispute: {
         ...dispute,
         hunks: dispute.hunks.map(hideHunk),
-        resolutions: dispute.resolutions.map((resolution) => hidePreview(hiding, resolution, texts, searchOthers)),
+        resolutions: dispute.resolutions.map((resolution) => hidePreview(masking, resolution, texts, searchOthers)),
       },
     }),
   };
