@@ -67,7 +67,11 @@ async function chooseAndApply({ name, image, tolerations, replicas, deployComman
   await choose(image, takeTheirs, `bulb-${name}-hotfix`);
   await showsStatus(/2 apply conflicts|by 2 problems/);
   // The list goes first: the review of replicas would also save the list's recommended choice, which is not Remove.
-  await choose(tolerations, `${remove} tolerations (a new cluster gets none)`, `bulb-${name}-list`);
+  await choose(
+    tolerations,
+    `${remove} tolerations: the live list stays, and a new cluster gets none`,
+    `bulb-${name}-list`,
+  );
   if (replicas !== undefined) {
     await showsStatus(/1 apply conflict|by a problem/);
     await choose(replicas, `${remove} replicas`, `bulb-${name}-replicas`);
