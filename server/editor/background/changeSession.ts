@@ -96,7 +96,11 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     if (file === undefined) return undefined;
     return (ownPlans) => {
       const shown = findShownPlans(store.getSnapshot(), file, ownPlans);
-      return { ...shown, hasUnsavedInput: store.selectUnsavedInputs(file, [...shown.plans, ...ownPlans]).length > 0 };
+      return {
+        ...shown,
+        hasUnsavedInput: (enclosingPlan) =>
+          store.selectUnsavedInputs(file, { shownPlans: shown.plans, ownPlans, enclosingPlan }).length > 0,
+      };
     };
   }
 

@@ -175,12 +175,12 @@ function describeVerdictOf(
   const units = outlineFileUnits(context, file);
   const unit = units.find(({ build }) => (build?.file ?? file) === object.file);
   const planned = unit?.plan.objects.find((candidate) => candidate.object === object.summary.key);
-  const enclosingPlans = planEnclosingUnit(context, file)?.plan ?? [];
+  const enclosingPlan = planEnclosingUnit(context, file)?.plan;
   const shown = findShown?.(units.map(({ plan }) => plan));
   if (shown?.source === "pending" && planned?.action !== "fail") return "Checking…";
   function describe(shownObject: PlannedObject, plans: readonly Plan[]): string {
     const text = describeObjectVerdict(shownObject, plans);
-    return shown?.hasUnsavedInput && shownObject.action !== "fail" ? appendUnsaved(text) : text;
+    return shown?.hasUnsavedInput(enclosingPlan) && shownObject.action !== "fail" ? appendUnsaved(text) : text;
   }
   const commitPlan = unit && shown?.source === "commit" ? findCoveringPlan(shown.plans, unit.plan) : undefined;
   const plannedInCommit = commitPlan?.objects.find(
@@ -189,7 +189,7 @@ function describeVerdictOf(
   if (shown !== undefined && commitPlan !== undefined && plannedInCommit !== undefined)
     return describe(plannedInCommit, [commitPlan, ...shown.plans.filter((plan) => plan !== commitPlan)]);
   const otherPlans = units.filter((other) => other !== unit && other.relation !== "candidate").map(({ plan }) => plan);
-  return unit && planned && describe(planned, [unit.plan, ...otherPlans].concat(enclosingPlans));
+  return unit && planned && describe(planned, [unit.plan, ...otherPlans].concat(enclosingPlan ?? []));
 }
 
 /**

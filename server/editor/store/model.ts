@@ -66,7 +66,17 @@ export interface FileSyntaxError {
 }
 
 /** Chooses the plans to show for an open file, given its own plans. */
-export type ShownPlansFinder = (ownPlans: readonly Plan[]) => ShownPlans & { readonly hasUnsavedInput: boolean };
+export type ShownPlansFinder = (
+  ownPlans: readonly Plan[],
+) => ShownPlans & { hasUnsavedInput(enclosingPlan: Plan | undefined): boolean };
+
+/** The plans that an open file's verdict rests on. */
+export interface VerdictPlans {
+  readonly shownPlans: readonly Plan[];
+  readonly ownPlans: readonly Plan[];
+  /** The plan of the kustomization that lists the file, and so applies it together with its siblings. */
+  readonly enclosingPlan: Plan | undefined;
+}
 
 export interface UnitWithPlans {
   readonly unit: Plan["unit"];

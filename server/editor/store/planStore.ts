@@ -18,7 +18,15 @@ import type { ObjectQueries, Plan, PlanOptions, SessionHost } from "../../applyU
 import { readTextFile } from "../../io/files/public.ts";
 import type { Changes, ChangesQueries } from "../background/model.ts";
 import { selectFilePlans } from "../views/changes/filePlans.ts";
-import type { FileSyntaxError, Obstacle, PlanSnapshot, PlanWithOrigin, ShownPlans, UnitWithPlans } from "./model.ts";
+import type {
+  FileSyntaxError,
+  Obstacle,
+  PlanSnapshot,
+  PlanWithOrigin,
+  ShownPlans,
+  UnitWithPlans,
+  VerdictPlans,
+} from "./model.ts";
 import { findPlanObstacle, reportSyntaxErrors } from "./obstacles.ts";
 import {
   addOwnFailures,
@@ -53,7 +61,7 @@ export interface PlanStore {
   /** Lists the unsaved files on which an open file's predicted result depends. */
   listUnsavedInputs(uri: string, file: string, shownPlans: ShownPlans): Promise<readonly string[]>;
   /** Like `listUnsavedInputs`, for a caller that has all of the file's plans. */
-  selectUnsavedInputs(file: string, plans: readonly Plan[]): readonly string[];
+  selectUnsavedInputs(file: string, plans: VerdictPlans): readonly string[];
   /** Returns the plan of the user's changes, with the failures that only these open files know of. */
   readChanges(openFiles: readonly { readonly uri: string; readonly file: string }[]): Promise<Changes>;
   /** Lists the results for the units of Check Workspace and of these open files. */
@@ -197,10 +205,10 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
     ];
   }
 
-  function selectUnsavedInputs(file: string, plans: readonly Plan[]): readonly string[] {
+  function selectUnsavedInputs(file: string, { shownPlans, ownPlans, enclosingPlan }: VerdictPlans): readonly string[] {
     const files = unsavedFiles.list();
     if (files.every((other) => other === file)) return files;
-    const inputs = listInputFiles(getSnapshot(), plans);
+    const inputs = listInputFiles(getSnapshot(), shownPlans.concat(ownPlans, enclosingPlan ?? []));
     return files.filter((other) => other === file || inputs.has(other));
   }
 
@@ -230,15 +238,11 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
     },
     findPlanObstacle: async (uri, shownPlans) =>
       findPlanObstacle(await session.getPlans(uri, { objectFindings: false }), shownPlans),
-    async listUnsavedInputs(uri, file, { plans }) {
-      if (unsavedFiles.list().every((other) => other === file)) return selectUnsavedInputs(file, plans);
+    async listUnsavedInputs(uri, file, { plans: shownPlans }) {
+      if (unsavedFiles.list().every((other) => other === file)) return unsavedFiles.list();
       const ownPlans = await session.getPlans(uri, { objectFindings: false });
       const enclosingPlan = await session.getEnclosingPlan(uri);
-      return selectUnsavedInputs(file, [
-        ...plans,
-        ...ownPlans,
-        ...(enclosingPlan === undefined ? [] : [enclosingPlan]),
-      ]);
+      return selectUnsavedInputs(file, { shownPlans, ownPlans, enclosingPlan });
     },
     selectUnsavedInputs,
     async readChanges(openFiles) {

@@ -388,6 +388,25 @@ test("an overlay still fails after the conflict of one object is resolved and sa
   expect(await getLenses(overlay)).toContain("1: $(error) Preview prod: 1 apply conflict");
 });
 
+test("the hover, like the status item, says that the revert of a listed sibling file is not saved", async () => {
+  const cluster = startWatchedCluster();
+  for (const name of names) cluster.apply(printManifest(name));
+  const repository = repositoryWith({
+    ...listing,
+    [toFile("web")]: printManifest("web"),
+    [toFile("api")]: printManifest("api"),
+  });
+  repository.write(toFile("api"), printManifest("api", 5));
+  const { open, type, getStatus, editor, uriOf } = await editRepository(repository, cluster.wireOptions);
+  await open(toFile("web"));
+  await type(toFile("api"), "replicas: 5", "replicas: 3");
+  await editor.until(
+    () => getStatus(toFile("web")),
+    (status) => /^no change.*not saved$/.test(status?.text ?? ""),
+  );
+  expect(JSON.stringify(await editor.hover(uriOf(toFile("web")), { line: 1, character: 8 }))).toContain("not saved");
+});
+
 test("a project config that is saved long after it was typed takes effect in every surface", async () => {
   const cluster = startWatchedCluster();
   cluster.apply(printManifest("web"));
