@@ -20,7 +20,7 @@ import type { Dispute } from "./model.ts";
 import { listProposals } from "./proposals.ts";
 import { predictResolvedState } from "./simulation.ts";
 import { withApplyOptions } from "./steps.ts";
-import { type FieldChange, withLiveValue } from "./writeLiveValue.ts";
+import { type FieldChange, hasLiveValue, withLiveValue } from "./writeLiveValue.ts";
 
 /**
  * For a change that no file can keep, as with a vendor's manifest. Undefined if the value may be secret, if the patch
@@ -74,9 +74,13 @@ export function listRestoringOperations(
       createPatchOperation("test", existingKeys, present),
       createPatchOperation(value === undefined ? "remove" : "replace", existingKeys, value),
     ];
-  // A list item that is gone needs its other fields too, and nobody chose those.
-  if (path.slice(existingPath.length, -1).some(({ kind }) => kind !== "field")) return undefined;
   const restored = withLiveValue(object, change, type, source);
+  // A list item that is gone needs the other fields that it had, and nobody chose those.
+  const itemIndex = path.findIndex(({ kind }, index) => index >= existingPath.length && kind !== "field");
+  if (itemIndex >= 0 && itemIndex < path.length - 1) {
+    const itemPath = path.slice(0, itemIndex + 1);
+    if (!hasLiveValue(restored, { path: itemPath, live: valueAtPath(source, itemPath, type) }, type)) return undefined;
+  }
   const addedPath = path.slice(0, existingPath.length + 1);
   const addedKeys = toKeyPath(restored, addedPath, type);
   if (addedKeys === undefined) return undefined;
