@@ -58,3 +58,16 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
       expect(await compare(flags)).toEqual([expect.stringContaining("error refused-flag")]);
   });
 });
+
+test("--force-conflicts without server-side apply is only a warning for an install, which Helm 4 accepts", async () => {
+  const { write, kubectl, namespace, check, tryHelm } = createHelmProject(cluster, "helm4");
+  write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+  write("chart/templates/a.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n");
+  await kubectl(`create namespace ${namespace}`);
+  const flags = "--server-side=false --force-conflicts";
+  expect(await check(`--helm chart --release shop ${flags}`)).toMatchObject({
+    code: 0,
+    findings: [expect.stringContaining("warning refused-flag")],
+  });
+  expect((await tryHelm(`upgrade --install shop chart ${flags}`)).code).toBe(0);
+});

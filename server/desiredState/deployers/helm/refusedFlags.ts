@@ -21,6 +21,7 @@ const helm4OnlyFlags: ReadonlyMap<string, string | undefined> = new Map([
 export function findRefusedFlags({
   upgradeFlags,
   lastMethod,
+  revisions,
   release,
   rendering,
 }: PreflightRequest): readonly UnitRuleFinding[] {
@@ -63,10 +64,13 @@ export function findRefusedFlags({
       : lastMethod;
   if (force !== undefined && forcesConflicts)
     return refuse(`Helm refuses ${force} together with --force-conflicts`, `Drop ${force}`);
+  // An install checks these two flags only if it adopts an object or creates the files of `crds/`.
+  const isInstall = revisions !== undefined && (revisions.at(-1)?.status ?? "uninstalled") === "uninstalled";
   if (forcesConflicts && method === "helm3")
     return refuse(
       "--force-conflicts needs server-side apply, and this upgrade is client-side",
       "Pass --server-side=true too, or drop it",
+      !isInstall,
     );
   // A first install creates its objects, and so has nothing to replace.
   if (force !== undefined && method === "server-side" && lastMethod !== undefined)
