@@ -65,7 +65,9 @@ export const run: () => Promise<void> = suite({
     await press("Escape");
     await chooseQuickFix(document, "1.0.0", takeTheirs, "helm-charts-fixes");
     await eventually("the override", () => assert.match(document.getText(), /^ {4}valuesInline:\n {6}size: other\n/m));
-    await eventually("one lens", async () => assert.deepEqual(await textsOf(lens), ["Preview search: no change"]));
+    await eventually("one lens", async () =>
+      assert.deepEqual(await textsOf(lens), ["Preview search: no change · not saved"]),
+    );
     assert.deepEqual(squiggles(document), []);
     await picture("helm-charts-fixed");
   },
