@@ -89,7 +89,7 @@ export const firstFixSteps: Tests = {
       );
     const document = await open("first/hooks.yaml");
     await eventually("both findings", () => assert.equal(findings(document).length, 2));
-    await openQuickFixes(document, "caBundle", ": leave it to");
+    await openQuickFixes(document, "caBundle", "the live value stays, left to cert-manager");
     await press("Enter");
     for (const name of names) await showsChosen(name, remove);
     await showsVerdict("will succeed");

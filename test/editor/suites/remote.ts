@@ -77,12 +77,13 @@ export const run: () => Promise<void> = suite({
     await shows(statusItem, "search: 1 apply conflict");
     const largeFile = workspaceFile("flux/kustomization.yaml");
     await vscode.workspace.fs.writeFile(largeFile, new TextEncoder().encode("# padding\n".repeat(200_000)));
-    await shows(statusItem, "overlays may be missing");
-    await hoverOver(statusItem, "overlays may be missing");
+    await shows(statusItem, "1 not checked");
+    await hoverOver(statusItem, "1 not checked");
+    await shows(".monaco-hover", "overlays may be missing");
     await shows(".monaco-hover", "too large to index");
     await picture("not-indexed");
     await vscode.workspace.fs.delete(largeFile);
-    await hides(statusItem, "overlays may be missing");
+    await hides(statusItem, "1 not checked");
   },
 
   "the menu says why an overlay cannot be saved for a file outside the workspace": async () => {
