@@ -38,6 +38,10 @@ interface CachedList {
   refreshAt: number;
   /** How many refreshes in a row the cluster has not answered. */
   failureCount: number;
+  /** How many refreshes have started, which numbers them. After `expire`, two can be in flight at once. */
+  refreshCount: number;
+  /** The number of the newest refresh that has ended. The answer to an older one is out of date. */
+  newestEndedRefresh: number;
 }
 
 const firstRetryMs = 5_000;
@@ -75,7 +79,10 @@ export function createLiveObjectListCache(
 
   async function refresh(cached: CachedList, target: ClusterTarget, resource: ListableCustomResource): Promise<void> {
     cached.refreshAt = now() + maxAgeMs;
+    const refreshNumber = ++cached.refreshCount;
     const list = await search(target, resource);
+    if (refreshNumber < cached.newestEndedRefresh) return;
+    cached.newestEndedRefresh = refreshNumber;
     const isUnanswered = "problem" in list && list.isUnanswered === true;
     cached.failureCount = isUnanswered ? cached.failureCount + 1 : 0;
     if (isUnanswered) cached.refreshAt = now() + computeBackoffMs(cached.failureCount - 1, firstRetryMs, maxAgeMs);
@@ -94,7 +101,7 @@ export function createLiveObjectListCache(
       if ("problem" in resolvedTarget) return { problem: resolvedTarget.problem };
       if (!resolvedTarget.connected) return notConnectedFailure;
       const cacheKey = `${resolvedTarget.identity} ${resource.apiVersion} ${resource.plural}`;
-      const cached = listCache.get(cacheKey) ?? { list: notReadFailure, refreshAt: 0, failureCount: 0 };
+      const cached = listCache.get(cacheKey) ?? createUnreadList();
       listCache.set(cacheKey, cached);
       if (now() >= cached.refreshAt) void refresh(cached, target, resource);
       return cached.list;
@@ -103,6 +110,10 @@ export function createLiveObjectListCache(
       for (const cached of listCache.values()) cached.refreshAt = 0;
     },
   };
+}
+
+function createUnreadList(): CachedList {
+  return { list: notReadFailure, refreshAt: 0, failureCount: 0, refreshCount: 0, newestEndedRefresh: 0 };
 }
 
 function listKnownObjects(list: ObjectList): readonly Value[] {

@@ -56,3 +56,31 @@ test("a refused list is asked for again only after minutes, or on request", asyn
   cache.expire();
   expect(await readAfter(0)).toEqual(oneObject);
 });
+
+test.each([
+  ["list", { objects: [] }],
+  ["refusal", { problem: "not found" }],
+])("a late %s does not replace the answer to a newer request", async (_, olderAnswer: ObjectList) => {
+  const { cache, listObjects, readAfter } = start(oneObject);
+  const older = Promise.withResolvers<ObjectList>();
+  listObjects.mockReturnValueOnce(older.promise);
+  await readAfter(0);
+  cache.expire();
+  expect(await readAfter(0)).toEqual(oneObject);
+  older.resolve(olderAnswer);
+  expect(await readAfter(0)).toEqual(oneObject);
+});
+
+test("an answer is shown while a newer request still waits", async () => {
+  const { cache, listObjects, readAfter } = start(oneObject);
+  const older = Promise.withResolvers<ObjectList>();
+  const newer = Promise.withResolvers<ObjectList>();
+  listObjects.mockReturnValueOnce(older.promise).mockReturnValueOnce(newer.promise);
+  await readAfter(0);
+  cache.expire();
+  await readAfter(0);
+  older.resolve(oneObject);
+  expect(await readAfter(0)).toEqual(oneObject);
+  newer.resolve({ objects: [] });
+  expect(await readAfter(0)).toEqual({ objects: [] });
+});
