@@ -32,16 +32,11 @@ import { getDisputeWords } from "./disputeWords.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
 import { adviseHarmlessForce } from "./harmlessForceAdvice.ts";
 import { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWords.ts";
+import { judgeDisputedRemoval } from "./leaveProposals.ts";
 import { explainMergeObstacle } from "./mergeObstacle.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { describeContestedField } from "./offers.ts";
-import {
-  explainRefusedProposal,
-  findForceObstacle,
-  findFormerManagerName,
-  judgeDisputedRemoval,
-  listProposals,
-} from "./proposals.ts";
+import { explainRefusedProposal, findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { findHarmlessForce, isLastResort, isSpecificToLiveObject, recommendIntent } from "./recommendation.ts";
 import { isImageSetAtRelease } from "./releasedImages.ts";
 import { isRemoval } from "./removal.ts";

@@ -50,6 +50,9 @@ export interface Dispute {
  */
 export type WriterBehavior = "rewrites" | "hand" | "former" | "deployer" | "unknown";
 
+/** A proposal before it is assigned to its intent. */
+export type Steps = Omit<Proposal, "intent">;
+
 export interface Proposal {
   readonly intent: Intent;
   /** The values to write into the manifest. */

@@ -5,30 +5,25 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { isCollection, isMap } from "../../../shared/fieldpath/value.ts";
+import { equalPaths, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { isCollection } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import { hasItemsToKeep } from "../../../shared/ownership/consequences/controllers.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/model/defaults.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { getTypicalKind, includesKnownInjector } from "../../../shared/ownership/owners/managers.ts";
+import { getTypicalKind } from "../../../shared/ownership/owners/managers.ts";
 import { isApplyEntryOf } from "../../../shared/ownership/owners/owners.ts";
 import { isHelmReleaseMetadata } from "../../../shared/ownership/owners/releaseOwnership.ts";
-import { getManagerRole, hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
+import { hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
 import { findDroppedFields } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isInjectedCertificate } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { getValueToKeep } from "../../../shared/ownership/prediction/fields/leftovers.ts";
-import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import { hasUnpassedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
-import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
-import { judgeRow } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
-import { listDiffRows } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import {
   findExclusiveFieldPair,
   findExclusiveFieldPairs,
@@ -39,8 +34,6 @@ import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { nameGuide } from "../rules/advice/guides.ts";
-import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
-import { canForgetField } from "../rules/advice/lastApplied.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
 import { listLostFields } from "../rules/lists/rekeyedFields.ts";
@@ -50,18 +43,22 @@ import { isKeptHotfix, planFreeing } from "../rules/retirement/disownFields.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { planMapReplacement } from "../rules/retirement/mapReplacement.ts";
-import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import { groupSideEffectRemovals } from "../rules/threeWayDiff/uncoveredRows.ts";
 import { findDisputedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
 import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
 import { isSuppliedByCluster } from "./leaveField.ts";
-import type { ApplyOption, Dispute, Proposal, WriterBehavior } from "./model.ts";
-import { judgeRemoval, type Removability } from "./removability.ts";
-import { concernsRemoval } from "./removal.ts";
-import { keepPolicyInstruction, listFellowPlaceholders, needsSecretKeyInFile } from "./secretPlaceholders.ts";
-import { explainSharedRemoval, listAnchorPartners } from "./sharedTexts.ts";
+import {
+  explainRemovalObstacle,
+  isProgramBehavior,
+  judgeDisputedRemoval,
+  proposeLeavingExtraFields,
+  proposeLeavingValue,
+} from "./leaveProposals.ts";
+import type { ApplyOption, Dispute, Proposal, Steps } from "./model.ts";
+import { keepPolicyInstruction } from "./secretPlaceholders.ts";
+import { listAnchorPartners } from "./sharedTexts.ts";
 import { withApplyOptions } from "./steps.ts";
 import { adviseOnUndoneRestart } from "./undoneRestart.ts";
 import { withoutDefaults } from "./withoutDefaults.ts";
@@ -108,10 +105,6 @@ function explainHelmMetadata({ snapshot, behavior }: Dispute): string | undefine
   return `Helm always sets it, so one of the two must give up this ${snapshot.object.kind}: ${keepPolicyInstruction}, then take it out of the chart`;
 }
 
-function isProgramBehavior(behavior: WriterBehavior): boolean {
-  return behavior === "rewrites" || behavior === "unknown";
-}
-
 /** Whether a proposal only writes values, or is a removal that works with each tool. Any other step depends on the tool. */
 function isSameForEveryTool(
   dispute: Dispute,
@@ -129,17 +122,13 @@ function editsChartValue(intent: Intent): boolean {
 
 const getProposalCache = memoize((_: Dispute) => new Map<Intent, JudgedProposals>());
 
-type Steps = Omit<Proposal, "intent">;
 type Proposers = Readonly<Partial<Record<Intent, (dispute: Dispute) => readonly Steps[]>>>;
 
 const valueProposers: Proposers = {
   "keep-mine": proposeKeepingMine,
   "take-theirs": proposeTakingTheirs,
   merge: proposeMerge,
-  leave(dispute) {
-    const arrangements = addCreatingOnly(dispute, proposeLeaving(dispute));
-    return arrangements.length > 0 ? arrangements : proposeRemovalAsLastResort(dispute);
-  },
+  leave: proposeLeavingValue,
   "take-over": proposeTakeOver,
 };
 
@@ -325,124 +314,6 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   return [kind === "conflict" ? { ...steps, options: [force] } : steps];
 }
 
-/**
- * Adds the arrangement in which the tool only creates the object. It is for want of another, except for a Secret's
- * placeholder: pods may need that key before its program has filled it in.
- */
-function addCreatingOnly(dispute: Dispute, others: readonly Steps[]): readonly Steps[] {
-  const { snapshot, field, behavior } = dispute;
-  const annotation = snapshot.policy?.advice?.createOnlyAnnotation;
-  if (annotation === undefined || !isProgramBehavior(behavior) || field.managers.length === 0) return others;
-  const isNeeded = others.length === 0 || (others[0]?.leaving === "removal" && needsSecretKeyInFile(dispute));
-  if (!isNeeded) return others;
-  // The annotation would stop the user's pending edits of other fields too.
-  if (listDiffRows(snapshot).some((row) => judgeRow(snapshot, row) === "arrives")) return others;
-  const write = { path: fieldPath("metadata", "annotations", annotation.key), value: annotation.value };
-  return [{ leaving: "create-only", writes: [write] }, ...others];
-}
-
-/** A Secret's placeholders are left together. If the Secret cannot be created without them, only a chart has a way. */
-function proposeLeaving(dispute: Dispute): readonly Steps[] {
-  const { snapshot, field } = dispute;
-  const fellows = listFellowPlaceholders(dispute);
-  if (fellows === undefined) return proposeLeavingField(dispute);
-  const coupling = fellows.length > 0 && { coupled: fellows };
-  if ([field.path, ...fellows].every((path) => judgeRemoval(snapshot, { ...field, path }).need === undefined))
-    return proposeLeavingField(dispute).map((steps) => ({ ...steps, ...coupling }));
-  if (!snapshot.policy?.release) return proposeLeavingField(dispute);
-  const switchOff: Steps = { leaving: "object", liveChange: { kind: "keep-object" }, ...coupling };
-  // The deployer that answers a `lookup` runs Helm itself, and so also tells an install from an upgrade.
-  return snapshot.renderFacts?.mayUseLookup === true && dispute.kind === "conflict"
-    ? [{ leaving: "install-only", ...coupling }, switchOff]
-    : [switchOff];
-}
-
-/**
- * Proposes how to stop setting the field. Removing it from the file is not always enough: a client-side apply and Helm
- * 3 delete a field that they sent before, even if another manager owns it now.
- */
-function proposeLeavingField(dispute: Dispute): readonly Steps[] {
-  const { snapshot, field, behavior } = dispute;
-  const { applier, policy } = snapshot;
-  const { path, managers, live } = field;
-  if (live === undefined || !applier.decided) return [];
-  // Nobody would keep the field up to date if its owners are only anonymous entries, such as that of a restore, or old
-  // entries of this file's own applier.
-  const isAbandoned = managers.every(
-    (owner) => isAnonymous(snapshot, owner) || getManagerRole(snapshot, owner) === "own",
-  );
-  if (isAbandoned && !isScaleToZero(field)) return [];
-  const { need, loss } = judgeDisputedRemoval(dispute);
-  const isRemovable = need === undefined && (isSuppliedByCluster(snapshot, field) || !hasItemsToKeep(snapshot, path));
-  if (isRemovable && loss === undefined) return proposeRemoval(dispute);
-  if (policy?.advice?.ignoreField !== undefined)
-    return hasPendingEdit(snapshot, path) ? [] : [{ leaving: "ignore-rule" }];
-  // Without the field, the next apply would delete a certificate that its writer may not inject again.
-  if (
-    isInjectedCertificate(snapshot, path) &&
-    !includesKnownInjector(managers) &&
-    canBeLookedUp(snapshot, field, behavior)
-  )
-    return [{ leaving: "lookup" }];
-  if (!isRemovable) return canBeLookedUp(snapshot, field, behavior) ? [{ leaving: "lookup" }] : [];
-  if (loss?.isPreventable) return proposeRemoval(dispute);
-  return loss?.refill === undefined ? [] : [{ leaving: "removal", resetsOnce: true }];
-}
-
-/** Memoized, since several proposals and the offers ask. */
-export const judgeDisputedRemoval: (dispute: Dispute) => Removability = memoize(({ snapshot, field }) => {
-  const removability = judgeRemoval(snapshot, field);
-  const need = removability.need ?? explainSharedRemoval(snapshot, removability.variable ?? field.path);
-  return need === undefined ? removability : { need };
-});
-
-/** A variable goes whole if it can. A chart may have no edit for that, so its value alone is proposed too. */
-function proposeRemoval(dispute: Dispute): readonly Steps[] {
-  const { loss, variable } = judgeDisputedRemoval(dispute);
-  const remove = (path: FieldPath): Steps => ({
-    leaving: "removal",
-    ...(loss !== undefined && { liveChange: { kind: "forget", paths: [path] } }),
-  });
-  const removal = remove(dispute.field.path);
-  return variable === undefined ? [removal] : [{ ...remove(variable), removedPath: variable }, removal];
-}
-
-/** A removal that works is a choice even if the files lose items with it, or nobody is left to update the field. */
-function proposeRemovalAsLastResort(dispute: Dispute): readonly Steps[] {
-  if (!concernsRemoval(dispute) || explainRemovalObstacle(dispute) !== undefined) return [];
-  return proposeRemoval(dispute).map((steps) => ({ ...steps, isLastResort: true }));
-}
-
-/** Why no removal of the disputed field keeps its live value, phrased to follow "Remove image: ". */
-export function explainRemovalObstacle(dispute: Dispute): string | undefined {
-  const { snapshot, field, possibleSnapshots = [] } = dispute;
-  if (!snapshot.applier.decided || possibleSnapshots.some((candidate) => judgeRemoval(candidate, field).loss))
-    return "it is not known who applies this file";
-  const { need, loss } = judgeDisputedRemoval(dispute);
-  return need ?? (loss?.isPreventable ? undefined : loss?.text);
-}
-
-/**
- * Whether the user's template can read the field from the live object. A scalar that was edited by hand, such as an
- * image, is better copied: a `lookup` would stop every later update of it.
- */
-function canBeLookedUp(
-  { renderFacts, object }: Snapshot,
-  { sent, live }: FieldConflict,
-  behavior: Dispute["behavior"],
-): boolean {
-  if (
-    renderFacts?.mayUseLookup !== true ||
-    object.kind === "Secret" ||
-    behavior === "former" ||
-    behavior === "deployer"
-  )
-    return false;
-  if (!isMap(sent) || !isMap(live)) return !isCollection(sent) && behavior !== "hand";
-  const keepsOwnKeys = [...sent].every(([key, value]) => live.has(key) && !isCollection(value));
-  return keepsOwnKeys && (sent.size === live.size || behavior !== "hand");
-}
-
 function proposeTakeOver({ snapshot, kind, field, behavior }: Dispute): readonly Steps[] {
   const retirement = kind === "conflict" && behavior === "former" ? planConflictRetirement(snapshot, field) : undefined;
   return retirement === undefined ? [] : [{ liveChange: { kind: "retire", entries: retirement.entries } }];
@@ -459,17 +330,6 @@ function proposeAddingExtraFields(dispute: Dispute): readonly Steps[] {
   return [
     { writes: leftovers.map((leftover) => ({ path: leftover.path, value: getValueToKeep(snapshot, leftover) })) },
   ];
-}
-
-function proposeLeavingExtraFields({ snapshot, leftovers }: Dispute): readonly Steps[] {
-  if (leftovers.every(({ outcome }) => outcome === "stays")) return [{}];
-  // A deployer with ignore rules, such as Argo CD, leaves a field by one of those.
-  if (snapshot.policy?.advice?.ignoreField !== undefined) {
-    const [first, ...others] = leftovers;
-    return first?.outcome === "dropped" && others.length === 0 ? [{ leaving: "ignore-rule" }] : [];
-  }
-  if (!leftovers.every(({ path, outcome }) => outcome === "dropped" && canForgetField(snapshot, path))) return [];
-  return [{ liveChange: { kind: "forget", paths: leftovers.map(({ path }) => path) } }];
 }
 
 function proposeRemovingExtraFields(dispute: Dispute): readonly Steps[] {
