@@ -55,9 +55,22 @@ export type FieldBase =
   /** `candidates` are the values that may be the base. */
   | { readonly kind: "unproven"; readonly candidates: readonly Value[] };
 
-export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase = memoizeByHistory((snapshot, path) => {
+export function findFieldBase(snapshot: Snapshot, path: FieldPath): FieldBase {
+  const { applied, beforeHotfix } = findBaseFacts(snapshot, path);
+  return beforeHotfix ?? applied;
+}
+
+interface BaseFacts {
+  readonly applied: FieldBase;
+  readonly branchSinceHotfix: BranchVersions | undefined;
+  readonly beforeHotfix: FieldBase | undefined;
+}
+
+const findBaseFacts = memoizeByHistory((snapshot, path: FieldPath): BaseFacts => {
   const applied = findAppliedBase(snapshot, path);
-  return findBaseBeforeHotfix(snapshot, path, applied) ?? applied;
+  const branchSinceHotfix = findBranchSinceHotfix(snapshot, path, applied);
+  const beforeHotfix = branchSinceHotfix && findBaseBeforeHotfix(snapshot, path, branchSinceHotfix);
+  return { applied, branchSinceHotfix, beforeHotfix };
 });
 
 function findAppliedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
@@ -79,8 +92,8 @@ function findAppliedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
  * The base of a field whose last applied value another manager set, and which this branch has never had. That value was
  * kept and applied from other files, so these still differ from it by the other manager's change, and not by an edit.
  */
-function findBaseBeforeHotfix(snapshot: Snapshot, path: FieldPath, applied: FieldBase): FieldBase | undefined {
-  const { manifests, evidence } = findBranchSinceHotfix(snapshot, path, applied) ?? {};
+function findBaseBeforeHotfix(snapshot: Snapshot, path: FieldPath, branch: BranchVersions): FieldBase | undefined {
+  const { manifests, evidence } = branch;
   const manifest = manifests?.at(-1);
   if (manifest === undefined) return undefined;
   const value = readStoredValue(snapshot, manifest, path);
@@ -109,12 +122,12 @@ function findBranchSinceHotfix(snapshot: Snapshot, path: FieldPath, applied: Fie
 
 /** Whether a field's last applied value is another manager's change that only another branch has kept. */
 export function isHotfixOfOtherBranch(snapshot: Snapshot, path: FieldPath): boolean {
-  return findBaseBeforeHotfix(snapshot, path, findAppliedBase(snapshot, path)) !== undefined;
+  return findBaseFacts(snapshot, path).beforeHotfix !== undefined;
 }
 
 /** The commits that must still be read to tell whether a field's last applied value is a hotfix of another branch. */
 export function listUnreadSinceHotfix(snapshot: Snapshot, path: FieldPath): readonly string[] {
-  return findBranchSinceHotfix(snapshot, path, findAppliedBase(snapshot, path))?.unreadCommits ?? [];
+  return findBaseFacts(snapshot, path).branchSinceHotfix?.unreadCommits ?? [];
 }
 
 /** The field's base, or else its values in the files at the last write. Empty if neither is known. */
