@@ -149,7 +149,7 @@ function chooseMessage(snapshot: Snapshot, conflict: FieldConflict, difference: 
   if (difference.shape !== "values" && difference.shape !== "opaque")
     return messageIdsByAuthor[isOwnEdit ? "me" : difference.changedBy][difference.shape];
   if (isOwnEdit) return "youChanged";
-  if (conjugateSetForManagers(snapshot, managers) === "sets") return hasValue ? "setsValue" : "setsField";
+  if (isWrittenByOneProgram(snapshot, managers)) return hasValue ? "setsValue" : "setsField";
   if (isManualEdit(snapshot, managers) || changedBy !== "unknown") return hasValue ? "changedValue" : "changedField";
   return hasValue ? "setValue" : "ownsField";
 }
@@ -163,8 +163,12 @@ function conjugateOwn(snapshot: Snapshot, { path, managers }: FieldConflict): st
 
 /** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */
 export function conjugateSetForManagers(snapshot: Snapshot, managers: readonly ManagedFieldsEntry[]): string {
-  return managers.length === 1 &&
+  return isWrittenByOneProgram(snapshot, managers) ? "sets" : "set";
+}
+
+function isWrittenByOneProgram(snapshot: Snapshot, managers: readonly ManagedFieldsEntry[]): boolean {
+  return (
+    managers.length === 1 &&
     managers.every((owner) => !["hand", "library", "nobody"].includes(classifyManager(snapshot, owner).kind))
-    ? "sets"
-    : "set";
+  );
 }
