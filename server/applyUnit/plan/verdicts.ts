@@ -16,7 +16,7 @@ export function describeSummary({ outcome, counts, extent, otherErrorCount }: Ap
   // What was not checked may have further conflicts.
   const uncheckedCount = counts.notChecked === 0 ? "" : `${counts.notChecked} ${actionLabels.notChecked}`;
   if (outcome === "fail")
-    return joinWithCommas(listFailureCounts(extent.conflicts, otherErrorCount).join(" and "), uncheckedCount);
+    return joinWithCommas(listApplyFailures(extent.conflicts, otherErrorCount).join(" and "), uncheckedCount);
   const withoutUnchanged = { ...counts, unchanged: 0 };
   if (outcome === "unchanged") return joinWithCommas("no change", formatActionCounts(withoutUnchanged));
   if (outcome === "notChecked") return counts.unchanged === 0 ? "not checked" : formatActionCounts(counts);
@@ -114,17 +114,19 @@ function joinWithCommas(...texts: readonly string[]): string {
 
 /** The counts that follow "will fail", such as "2 conflicts" and "1 error". */
 export function listFailures({ extent: { conflicts }, otherErrorCount }: ApplyVerdict): readonly string[] {
-  return [
-    ...(conflicts > 0 ? [formatCount(conflicts, "conflict")] : []),
-    ...(otherErrorCount > 0 ? [formatCount(otherErrorCount, "error")] : []),
-  ];
+  return listFailureCounts(conflicts, otherErrorCount, "conflict");
 }
 
-function listFailureCounts(conflicts: number, errors: number): readonly string[] {
-  const counts: string[] = [];
-  if (errors > 0) counts.push(formatCount(errors, "error"));
-  if (conflicts > 0) counts.push(formatCount(conflicts, "apply conflict"));
-  return counts;
+/** The same counts for a summary or an object's verdict, with the errors first: "1 error" and "2 apply conflicts". */
+function listApplyFailures(conflicts: number, errors: number): readonly string[] {
+  return listFailureCounts(conflicts, errors, "apply conflict").toReversed();
+}
+
+function listFailureCounts(conflicts: number, errors: number, conflictNoun: string): readonly string[] {
+  return [
+    ...(conflicts > 0 ? [formatCount(conflicts, conflictNoun)] : []),
+    ...(errors > 0 ? [formatCount(errors, "error")] : []),
+  ];
 }
 
 /** A unit's name with its cluster, as in "apps (clusters/prod)". */
@@ -154,7 +156,7 @@ export function describeObjectVerdict(planned: PlannedObject, plans: readonly Pl
   const mood = isUncertain(planned) ? "may" : "would";
   switch (action) {
     case "fail": {
-      const counts = listFailureCounts(extent?.conflicts ?? 0, countOtherErrors(planned));
+      const counts = listApplyFailures(extent?.conflicts ?? 0, countOtherErrors(planned));
       return `${subject} will fail${counts.length === 0 ? "" : ` (${formatList(counts)})`}`;
     }
     case "create":
