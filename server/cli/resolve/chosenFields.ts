@@ -27,7 +27,7 @@ export function describeChosenFields(
     const caveats = [pinsValue ? pinningRemark : [], sharedFileCaveat, describeCaveats(resolution)].flat();
     const caveatLines = [
       ...caveats.map((caveat) => sanitizeLine(indent + caveat)),
-      ...describeRestoration(field).map((line) => indent + line.slice(2)),
+      ...describeRestoration(field, indent),
     ];
     const objectName = formatObjectKey(finding.object);
     const label = labelChoice(resolution) + mentionNewCluster(resolution);

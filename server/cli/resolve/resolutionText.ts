@@ -57,12 +57,16 @@ export function describeDisputedField(
   ];
 }
 
-export function describeRestoration({ dispute: { restoration, subject } }: DisputedField): readonly string[] {
+/** The command that restores a live value after the apply. It is indented further than the sentence before it. */
+export function describeRestoration(
+  { dispute: { restoration, subject } }: DisputedField,
+  indent = "  ",
+): readonly string[] {
   if (restoration === undefined) return [];
   const place = restoration.lacksContext ? " against its cluster" : "";
   return [
-    `  No file can keep the live ${subject}. To restore it, run this${place} after the apply:`,
-    `    ${restoration.line}`,
+    `${indent}No file can keep the live ${subject}. To restore it, run this${place} after the apply:`,
+    `${indent}  ${restoration.line}`,
   ].map(sanitizeLine);
 }
 
