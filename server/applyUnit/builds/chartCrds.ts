@@ -34,7 +34,7 @@ export function listChartCrds(sources: SnapshotDependencies, build: UnitBuild): 
   if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
   const liveAnswers = listLiveAnswers(sources, file);
   const keysOfUnservedKinds = liveAnswers.filter(({ answer }) => answer.state === "noSuchKind").map(({ key }) => key);
-  const isInstalled = isReleaseInstalled(sources, file);
+  const isInstalled = hasReleaseObjectsInCluster(sources, file);
   const { action = release.identity?.isLocal ? "upgrade" : "nothing" } =
     readDeployerConfig(sources.live, file, build.deployer).decision ?? {};
   const listsAll = !isInstalled || action === "upgrade" || action === "reinstall";
@@ -59,7 +59,7 @@ export function isFirstInstallWithCrds(sources: SnapshotDependencies, build: Uni
   const states = listLiveAnswers(sources, file).map(({ answer }) => answer.state);
   return (
     (states.length === 0 || states.includes("noSuchKind") || states.includes("absent")) &&
-    !isReleaseInstalled(sources, file)
+    !hasReleaseObjectsInCluster(sources, file)
   );
 }
 
@@ -71,7 +71,7 @@ export function listSkippedChartCrds(sources: SnapshotDependencies, build: UnitB
   const { file, release, rendering, omittedObjectCount } = build;
   if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
   if (release.deployer !== undefined || release.operation === "template") return [];
-  return installsCrds(release) === isReleaseInstalled(sources, file) ? parseChartCrds(rendering.crds) : [];
+  return installsCrds(release) === hasReleaseObjectsInCluster(sources, file) ? parseChartCrds(rendering.crds) : [];
 }
 
 /** Hooks are left out, since they outlive their release. */
@@ -82,7 +82,7 @@ function listLiveAnswers({ live, documentCache }: SnapshotDependencies, file: Op
     .map(({ key }) => ({ key, answer: live.answer(file.target, key) }));
 }
 
-function isReleaseInstalled(sources: SnapshotDependencies, file: OpenFile): boolean {
+function hasReleaseObjectsInCluster(sources: SnapshotDependencies, file: OpenFile): boolean {
   return (
     listLiveAnswers(sources, file).some(({ answer }) => "live" in answer) ||
     (sources.pruning.getRemovals(file)?.objects.length ?? 0) > 0
