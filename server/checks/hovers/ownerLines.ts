@@ -176,7 +176,8 @@ function describeOtherOwner(
   const name = getSetterName(subject, origin);
   // Any other verb says already that the field has further owners.
   const relation = verb === undefined ? outcome?.relation : undefined;
-  // That a deployer would undo a change of its own value goes without saying, so its last run takes that line.
+  // For a value that a deployer set, the hover shows the deployer's last run. It omits the sentence that the deployer
+  // would undo a change, since users expect that.
   const isAsDeployed =
     outcome?.deployment !== undefined && !outcome.isHotfix && outcome.origin.pauseReason === undefined;
   const isSender = outcome?.origin === origin;
