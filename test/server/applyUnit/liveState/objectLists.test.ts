@@ -32,6 +32,14 @@ function start(firstAnswer: ObjectList) {
   return { cache, listObjects, readAfter };
 }
 
+function createPendingAnswer() {
+  let resolve: (list: ObjectList) => void;
+  const promise = new Promise<ObjectList>((resolvePromise) => {
+    resolve = resolvePromise;
+  });
+  return { promise, resolve: (list: ObjectList) => resolve(list) };
+}
+
 test("a failed list keeps its reason, and is read again within seconds", async () => {
   const { listObjects, readAfter } = start(outage);
   expect(await readAfter(0)).toEqual(outage);
@@ -62,7 +70,7 @@ test.each([
   ["refusal", { problem: "not found" }],
 ])("a late %s does not replace the answer to a newer request", async (_, olderAnswer: ObjectList) => {
   const { cache, listObjects, readAfter } = start(oneObject);
-  const older = Promise.withResolvers<ObjectList>();
+  const older = createPendingAnswer();
   listObjects.mockReturnValueOnce(older.promise);
   await readAfter(0);
   cache.expire();
@@ -73,8 +81,8 @@ test.each([
 
 test("an answer is shown while a newer request still waits", async () => {
   const { cache, listObjects, readAfter } = start(oneObject);
-  const older = Promise.withResolvers<ObjectList>();
-  const newer = Promise.withResolvers<ObjectList>();
+  const older = createPendingAnswer();
+  const newer = createPendingAnswer();
   listObjects.mockReturnValueOnce(older.promise).mockReturnValueOnce(newer.promise);
   await readAfter(0);
   cache.expire();
