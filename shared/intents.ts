@@ -53,6 +53,8 @@ export interface FieldOffers {
   readonly offers: readonly Offer[];
   /** Why the field cannot be removed: "a container needs one". Sanitized. */
   readonly removalObstacle?: string | undefined;
+  /** Set if the removal was tried as the way to leave the field, so `removalObstacle` is why `leave` failed. */
+  readonly hasRemovalFailed?: true;
 }
 
 export interface Reversion {

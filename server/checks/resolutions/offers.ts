@@ -66,7 +66,7 @@ export function describeContestedField(
     applyEffect: describeApplyEffect(dispute, others),
     reversion: isDrift(dispute) ? describeReversion(dispute.snapshot, dispute.field.path) : undefined,
     offers,
-    removalObstacle: offers.some(({ isRemoval }) => isRemoval) ? undefined : explainMissingRemoval(dispute, failures),
+    ...(!offers.some(({ isRemoval }) => isRemoval) && explainMissingRemoval(dispute, failures)),
   };
 }
 
@@ -101,12 +101,17 @@ function toOffer(dispute: Dispute, proposal: Proposal, isRecommended: boolean, i
   };
 }
 
-/** Undefined if a removal works, and only another way to leave the field is better. */
-function explainMissingRemoval(dispute: Dispute, failures: TrialFacts["failures"]): string | undefined {
-  if (!concernsRemoval(dispute)) return undefined;
+/** Has no obstacle if a removal works, and only another way to leave the field is better. */
+function explainMissingRemoval(
+  dispute: Dispute,
+  failures: TrialFacts["failures"],
+): Pick<FieldOffers, "removalObstacle" | "hasRemovalFailed"> {
+  if (!concernsRemoval(dispute)) return {};
   const wasTried = listProposals(dispute, "leave").some(isRemoval);
-  const obstacle = (wasTried ? failures?.get("leave") : undefined) ?? explainRemovalObstacle(dispute);
-  return obstacle && toSanitizedLine(obstacle);
+  const failure = wasTried ? failures?.get("leave") : undefined;
+  if (failure !== undefined) return { removalObstacle: toSanitizedLine(failure), hasRemovalFailed: true };
+  const obstacle = explainRemovalObstacle(dispute);
+  return { removalObstacle: obstacle && toSanitizedLine(obstacle) };
 }
 
 /** A field that only the user has changed stays as it is until they push. */

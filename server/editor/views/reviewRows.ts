@@ -112,10 +112,10 @@ function listChoices({ finding }: ReviewedDispute, partners: readonly ReviewedDi
 }
 
 function listObstacles({ finding }: ReviewedDispute): readonly string[] {
-  const { removalObstacle } = finding.contested ?? {};
+  const { removalObstacle, hasRemovalFailed } = finding.contested ?? {};
   return [
     ...[...finding.dispute.failures]
-      .filter(([intent, reason]) => intent !== "leave" || toSanitizedLine(reason) !== removalObstacle)
+      .filter(([intent]) => intent !== "leave" || !hasRemovalFailed)
       .map(([intent, reason]) => `${labelIntent(intent)}: ${reason}`),
     ...(removalObstacle === undefined ? [] : [`${removalLabel}: ${removalObstacle}`]),
   ];
