@@ -22,8 +22,8 @@ export interface UnitEvidence {
 
 /**
  * What the cluster says about a unit compared with a competitor. `apart`: they do not apply the same live objects.
- * `contradicted`: the live objects match only the competitor in some respect, and never only this unit. `confirmed`: they
- * match only this unit in some respect. `tied`: they do not tell the two apart.
+ * `contradicted`: the live objects match only the competitor in some respect, and never only this unit. `confirmed`:
+ * they match only this unit in some respect. `tied`: they do not tell the two apart.
  */
 export type UnitComparison = "apart" | "contradicted" | "confirmed" | "tied";
 
@@ -40,8 +40,8 @@ export function compareWithCompetitor(unit: UnitEvidence, competitor: UnitEviden
   if (unit.isUpToDate || pairs.length < ownObjects.size) return "confirmed";
   if (isTracked(unit) !== isTracked(competitor)) {
     if (isTracked(unit)) return "confirmed";
-    // Only the competitor tracks the live objects. That rules out this unit only if it has a deployer. A unit without one
-    // may be the competitor's base, or may have been used to install the competitor in the first place.
+    // Only the competitor tracks the live objects. That rules out this unit only if it has a deployer. A unit without
+    // one may be the competitor's base, or may have been used to install the competitor in the first place.
     if (unit.deployer !== undefined) return "contradicted";
   }
   const hasField = (test: (own: boolean | undefined, other: boolean | undefined) => boolean): boolean =>

@@ -159,7 +159,7 @@ function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiv
   };
 }
 
-/** Returns the unit's objects with their timings, and the findings of the run. */
+/** Returns the unit's objects with whether and when each is applied, and the findings of the run. */
 function recordRun(
   unit: PredictedUnit,
   steps: Steps,
@@ -170,8 +170,8 @@ function recordRun(
     unit.objects.filter(({ removal }) => removal).map((object) => [getObjectId(object.object), object]),
   );
   /**
-   * Finds the apply step that decides an object's timing. An object that is deleted by cascade has no step of its own, so
-   * it uses the step of the removed object that deployed it.
+   * Finds the apply step that decides an object's timing. An object that is deleted by cascade has no step of its own,
+   * so it uses the step of the removed object that deployed it.
    */
   function findDecidingStep(object: PlannedObject): ApplyStep | undefined {
     const owner = steps.has(object)

@@ -114,8 +114,8 @@ interface PlannedChart {
 
 /**
  * A unit's plan before `toPlan` has reworded its findings. The findings are still as predicted, whether or not the
- * deployer goes on to apply their objects. Running the unit, alone or as part of a commit, records what happens to each
- * object as its `timing`.
+ * deployer goes on to apply their objects. Running the unit, alone or as part of a commit, records in each object's
+ * `timing` whether and when its action is taken.
  */
 export interface PredictedUnit extends Plan {
   /** What forcing the unit's apply would destroy, even if the finding about that is ignored later. */

@@ -30,8 +30,8 @@
  * only roughly, so an equal outline of them proves nothing.
  *
  * `namesakes.ts` pairs a deployer object with the base by its identity in the cluster. `unitUse.ts` alone says whether
- * anything applies a unit, and `competingDeclarations.ts` finds the copies of a declaration. A plan's `duplicateOf` affects
- * only the counts, so a copy hides no finding.
+ * anything applies a unit, and `competingDeclarations.ts` finds the copies of a declaration. A plan's `duplicateOf`
+ * affects only the counts, so a copy hides no finding.
  */
 import path from "node:path";
 import type { Value } from "../../../shared/fieldpath/value.ts";

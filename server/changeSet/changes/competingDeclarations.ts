@@ -17,8 +17,8 @@ export interface Declaration {
 }
 
 /**
- * Returns a function that lists a unit's own declaration, and then its competitors: they have its name, its cluster and its
- * sources.
+ * Returns a function that lists a unit's own declaration, and then its competitors: they have its name, its cluster and
+ * its sources.
  */
 export function createCompetitorLister(
   tree: UnitTree,

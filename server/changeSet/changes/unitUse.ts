@@ -115,8 +115,8 @@ export function createUnitUses(
     }
     if (former === undefined && (hasLeftDeployer(unit) || isLeftOutOfSource(head, unit.declaredAt.file)))
       return "unread";
-    // Check the competing declarations in the base too. The change may have moved the declaration that is in use, so that
-    // it is no longer a competitor of this copy in the head.
+    // Check the competing declarations in the base too. The change may have moved the declaration that is in use, so
+    // that it is no longer a competitor of this copy in the head.
     return isOutranked(listHeadCompetitors(unit)) || (former !== undefined && isOutranked(listBaseCompetitors(former)))
       ? "superseded"
       : "byHand";
@@ -159,8 +159,8 @@ export function createUnitUses(
   }
 
   /**
-   * Whether a competitor is more likely to be the declaration in the cluster. At equal rank, the one that the change edits
-   * wins. A competitor whose file is deleted does not count.
+   * Whether a competitor is more likely to be the declaration in the cluster. At equal rank, the one that the change
+   * edits wins. A competitor whose file is deleted does not count.
    */
   function isOutranked([own, ...competitors]: readonly [Declaration, ...Declaration[]]): boolean {
     const getFile = ({ unit }: Declaration): string => toWorkingTreePath(revision, unit.declaredAt.file);

@@ -12,12 +12,14 @@ import type { UnitSelection } from "../selection/selectUnits.ts";
 
 /** Each competitor is planned, so only those with the most objects in common are compared. */
 const maxCompetitors = 10;
-/** A file or object name that more units than this share, such as a common component, does not indicate a competitor. */
+/**
+ * A file or object name that more units than this share, such as a common component, does not indicate a competitor.
+ */
 const maxUnitsPerObject = 100;
 
 /**
- * Returns a function that lists a unit's competitors. A competitor is another unit that uses the same files, declares objects
- * with the same names, or is recorded on the live objects as their deployer.
+ * Returns a function that lists a unit's competitors. A competitor is another unit that uses the same files, declares
+ * objects with the same names, or is recorded on the live objects as their deployer.
  */
 export function createCompetitorFinder(
   { catalog }: Workspace,

@@ -1,8 +1,8 @@
 /**
  * The "place" stage: decides which of a repository's units this cluster runs, and sets the others aside. A unit's own
- * session has judged its deployer object (`applyUnit/analysis/placements.ts`), and this adds the evidence from other units.
- * Those are planned on demand, so the result does not depend on which units are in the run. Without evidence, a unit is
- * checked.
+ * session has judged its deployer object (`applyUnit/analysis/placements.ts`), and this adds the evidence from other
+ * units. Those are planned on demand, so the result does not depend on which units are in the run. Without evidence, a
+ * unit is checked.
  */
 
 import path from "node:path";
@@ -223,8 +223,8 @@ export function createUnitPlacer(
   }
 
   /**
-   * Whether the unit may be new and in the same folder as its competitor, so that both are for this cluster. Without a base
-   * revision, even a committed unit may be new.
+   * Whether the unit may be new and in the same folder as its competitor, so that both are for this cluster. Without a
+   * base revision, even a committed unit may be new.
    */
   async function mayBeAddedBeside(
     unit: ApplyUnit,

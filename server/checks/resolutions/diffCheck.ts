@@ -52,7 +52,8 @@ export function passesDiffCheck(
  */
 const getForeignDeletionFinder = memoize((snapshot: Snapshot) =>
   memoize((applied: Snapshot) =>
-    // A command changes the live object before the apply, so only the first three-way diff has the values that it deletes.
+    // A command changes the live object before the apply, so only the first three-way diff has the values that it
+    // deletes.
     listDiffRows(snapshot).flatMap((row) => {
       const value = readRowValue(snapshot, predictStoredResult(applied), row);
       if (isSameStoredValue(snapshot, row.path, value, row.theirs)) return [];
@@ -85,7 +86,7 @@ export function failsDiffCheckUntried(dispute: Dispute, intent: Intent): boolean
   if (proposal === undefined || (proposal.writes ?? proposal.leaving) !== undefined) return false;
   const { snapshot, field } = dispute;
   if (proposal.liveChange === undefined) {
-    // The three-way diff's result is the forced one already.
+    // The three-way diff already shows the result of a forced apply.
     const rows = dispute.kind === "lost-item" ? [] : findRowsOf(snapshot, [field]);
     return rows.some(
       (row) =>

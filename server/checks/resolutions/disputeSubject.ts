@@ -1,6 +1,6 @@
 /**
- * Tells from the three-way diff's rows what the dispute over a field is about. It does not know which rule has worded them, so
- * a row that no rule foresees gets the same choices.
+ * Tells from the rows of the three-way diff what the dispute over a field is about. It does not know which rule has
+ * worded them, so a row that no rule foresees gets the same choices.
  */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";

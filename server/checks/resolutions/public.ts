@@ -11,8 +11,8 @@
  * A fix (`checks/fixes`) is an edit or a command for any other finding, and advice is a finding's text on what to do.
  *
  * A dispute passes through these steps:
- * 1. What did the deployer last apply? `shared/ownership/prediction/history`. `applyUnit/liveState/commitStore.ts` reads Git
- *    for it, only for files with a dispute.
+ * 1. What did the deployer last apply? `shared/ownership/prediction/history`. `applyUnit/liveState/commitStore.ts`
+ *    reads Git for it, only for files with a dispute.
  * 2. Who changed the field? `shared/ownership/prediction/history/authorship.ts`.
  * 3. Which steps carry out each intent? `proposals.ts`.
  * 4. Does the evidence decide? `recommendation.ts`.

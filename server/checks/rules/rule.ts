@@ -54,7 +54,7 @@ export interface PlainFinding extends FindingBase {
 }
 
 /**
- * A finding about rows of the three-way diff, which count as reported only through one. It cannot have free advice: that is
+ * A finding about rows of the three-way diff, which only such a finding can report. It cannot have free advice: that is
  * printed from its simulated resolutions or its `simulateAdvice`, or else points to the rule's page.
  */
 export interface RowFinding extends Omit<FindingBase, FreeAdviceKey>, Readonly<Partial<Record<FreeAdviceKey, never>>> {

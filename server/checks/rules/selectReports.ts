@@ -1,6 +1,6 @@
 /**
- * Chooses among the reports of all rules, so that each field and each row of the three-way diff has at most one finding. The
- * gravest report wins, and then that of the rule which is listed first.
+ * Chooses among the reports of all rules, so that each field and each row of the three-way diff has at most one
+ * finding. The gravest report wins, and then that of the rule which is listed first.
  */
 
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";

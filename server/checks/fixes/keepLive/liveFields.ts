@@ -175,7 +175,7 @@ function describeOtherOrigin(
     : undefined;
 }
 
-/** The three-way diff's values that an edit by hand holds and that belong in a file: the changed ones, then the added ones. */
+/** The live values that were edited by hand and that belong in a file: the changed ones, then the added ones. */
 export function listValuesSetByHand(snapshot: Snapshot): readonly DifferingField[] {
   const { object, kind } = snapshot;
   const changedRows = listDiffRows(snapshot).filter(({ path, written, mine, theirs, holders }) => {

@@ -54,7 +54,7 @@ export function findLastAppliedValue(snapshot: Snapshot, path: FieldPath): Value
 
 /**
  * Whether the applier is certain enough to remove other managers' fields. An export holds the fields of every manager,
- * so it resembles any of their entries, and an applier that was inferred from it must also be without a competitor.
+ * so it resembles any of their entries, and an applier that was inferred from it must also have no competitor.
  */
 export const isApplierKnown: (snapshot: Snapshot) => boolean = memoize((snapshot) => {
   const { applier, live } = snapshot;

@@ -193,7 +193,10 @@ function mentionUnownedChanges(snapshot: Snapshot, rows: readonly DiffRow[]): st
   return `. That includes ${formatFieldPaths(fields)}, whose live ${pluralize(fields.length, "value is", "values are")} not from your files`;
 }
 
-/** Whether a removal does harm even if it is the user's own. The three-way diff tells whether it undoes somebody's change. */
+/**
+ * Whether a removal does harm even if it is the user's own. The three-way diff tells whether it undoes somebody's
+ * change.
+ */
 function isHarmfulRemoval(snapshot: Snapshot, { path, becomes, others }: RemovedField): boolean {
   const isReset = typeof becomes !== "string";
   return (

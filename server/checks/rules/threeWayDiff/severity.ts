@@ -1,4 +1,7 @@
-/** The table that says how much a row of the three-way diff matters. A rule may report a row as graver, and never as milder. */
+/**
+ * The table that says how much a row of the three-way diff matters. A rule may report a row as graver, and never as
+ * milder.
+ */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";

@@ -1,6 +1,6 @@
 /**
- * Reports the rows of the three-way diff that matter and that no rule has reported. This is what makes silence safe: a case that
- * no rule foresees ends in a plain statement.
+ * Reports the rows of the three-way diff that matter and that no rule has reported. This is what makes silence safe: a
+ * case that no rule foresees ends in a plain statement.
  */
 
 import { serializeManagerIdentity } from "../../../../shared/apply/managedFields.ts";

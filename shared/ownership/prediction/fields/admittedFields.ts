@@ -1,4 +1,4 @@
-/** Selects the three-way diff's rows whose result is admission's value, and takes those values out of the result. */
+/** Selects the rows of the three-way diff whose result admission sets, and takes those values out of the result. */
 
 import { fieldSetFromPaths, has } from "../../../fieldpath/set.ts";
 import type { Value } from "../../../fieldpath/value.ts";

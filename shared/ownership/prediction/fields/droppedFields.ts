@@ -1,8 +1,8 @@
 /**
- * Selects the three-way diff's rows that the applier sent before and the manifest no longer has. They are removed, reset to a
- * default, or kept by other managers. A list item whose merge key changed counts too, since the API server sees one
- * item removed and another added. Invariant: only what the applier owns or adopts can be removed. Nothing is reported
- * for a partial manifest, differing copies or a deduced schema, nor for what a deployer adds by itself.
+ * Selects the rows of the three-way diff that the applier sent before and the manifest no longer has. They are removed,
+ * reset to a default, or kept by other managers. A list item whose merge key changed counts too, since the API server
+ * sees one item removed and another added. Invariant: only what the applier owns or adopts can be removed. Nothing is
+ * reported for a partial manifest, differing copies or a deduced schema, nor for what a deployer adds by itself.
  */
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";

@@ -1,7 +1,8 @@
 /**
- * Sorts the three-way diff's rows into leftovers: live fields that applying the same file to an empty cluster would not
- * create. Each leftover is classified by the role of its managers. Fields of a controller or of an unknown manager are
- * not leftovers. Neither are server defaults, nor values that no manager owns, such as those that admission adds.
+ * Sorts the rows of the three-way diff into leftovers: live fields that applying the same file to an empty cluster
+ * would not create. Each leftover is classified by the role of its managers. Fields of a controller or of an unknown
+ * manager are not leftovers. Neither are server defaults, nor values that no manager owns, such as those that admission
+ * adds.
  *
  * Invariant: whether a leftover is deleted is decided from the predicted object and from all of the field's managers,
  * so a field that stays is never reported as deleted.

@@ -1,4 +1,7 @@
-/** Joins the three-way diff's rows into the fields that a person would name, such as a whole list item in place of its parts. */
+/**
+ * Joins the rows of the three-way diff into the fields that a person would name, such as a whole list item in place of
+ * its parts.
+ */
 
 import { equalValues } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";

@@ -1,4 +1,6 @@
-/** Finds the rows whose value in the file, or whose result, is not known. The three-way diff blames nobody for those. */
+/**
+ * Finds the rows whose value in the file, or whose result, is not known. The three-way diff blames nobody for those.
+ */
 
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { field, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";

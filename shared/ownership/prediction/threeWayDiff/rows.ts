@@ -1,6 +1,6 @@
 /**
- * The three-way diff of one object. It has a row for each field in which the file (mine), the live object (theirs) and the
- * result of the apply do not all agree. `outcome.ts` compares a row with its base.
+ * The three-way diff of one object. It has a row for each field in which the file (mine), the live object (theirs) and
+ * the result of the apply do not all agree. `outcome.ts` compares a row with its base.
  *
  * Invariant: whether a field has a row, and what its outcome is, never depends on a manager's name or role.
  */

@@ -1,4 +1,6 @@
-/** `-o plan`, and its rows in the other reports. test/cluster/threeWayDiff.test.ts compares the rows with real applies. */
+/**
+ * `-o plan`, and its rows in the other reports. test/cluster/threeWayDiff.test.ts compares the rows with real applies.
+ */
 import { describe, expect, test } from "vitest";
 import { cli } from "../../../support/cli.ts";
 import {
