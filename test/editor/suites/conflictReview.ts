@@ -191,11 +191,15 @@ export const conflictReviewSteps: Tests = {
     await openOrdersReview();
     await showsFocus(".row.open", "resources");
     await press("ArrowRight");
-    await showsFocus('[aria-label*="resources"] .choice', keepMine);
-    await press("ArrowRight", "Space");
+    await showsFocus('[aria-label*="resources"] .choice', takeTheirs);
+    await press("ArrowRight");
+    await showsFocus('[aria-label*="resources"] .choice', remove);
+    await press("ArrowLeft", "Space");
     await showsChosen("resources", takeTheirs);
     await showsFocus('[aria-label*="resources"] .choice', takeTheirs);
-    await press("ArrowDown", "Tab", "Enter");
+    await press("ArrowDown", "Tab");
+    await showsFocus('[aria-label*="rules"] .choice', keepMine);
+    await press("Shift+Tab", "Enter");
     await showsChosen("rules", takeTheirs);
     await showsInWebView('[role="status"]', "will succeed");
     await picture("five-conflicts-keyboard");
