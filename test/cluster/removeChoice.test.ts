@@ -160,7 +160,9 @@ test.each(shapes)("Remove is offered exactly where it works: %s", async (shape) 
     const { uri, conflicts } = await show(editor, text);
     expect(conflicts.length, text).toBe(shape === "set item" ? 0 : 1);
     for (const { diagnostic } of conflicts) await countWordsOf(uri, diagnostic);
-    const name = String(shape === "set item" ? readAt(object, field.keys) : field.keys.at(-1));
+    // Removing a variable's value removes the variable, so the title names that.
+    const lastKey = field.keys.at(-3) === "env" ? "env[" : field.keys.at(-1);
+    const name = String(shape === "set item" ? readAt(object, field.keys) : lastKey);
     for (const [caretIndex, caret] of listCarets(text, field.keys).entries()) {
       const actions = await editor.fixes(uri, { start: caret, end: caret }, []);
       const context = JSON.stringify({ draw, caret, titles: actions.map(({ title }) => title) }) + text;
