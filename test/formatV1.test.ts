@@ -21,7 +21,7 @@ test("a project config and saved live objects give a report with the same keys a
   expect(code).toBe(1);
 });
 
-test("the keys that a project config had gained by 0.7.0 give the same rules", () => {
+test("the keys that a project config had gained by 0.7.0, the same as in 0.8.0, give the same rules", () => {
   expect(parsePathRules(readFileSync(path.join(folder, "config-61fac250.yaml"), "utf8"))).toMatchObject({
     rules: [
       {
@@ -43,7 +43,7 @@ test("the keys that a project config had gained by 0.7.0 give the same rules", (
   });
 });
 
-test.each(["88e55e2e", "3a1f7d1e", "cd66d442", "61fac250"])(
+test.each(["88e55e2e", "3a1f7d1e", "cd66d442", "61fac250", "a4dd7d87"])(
   "a file that %s saved gives its objects, schemas and absences",
   async (commit) => {
     const flags = `--field-manager team-cd --server-side --live ${commit}.json -o json`;

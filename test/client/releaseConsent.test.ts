@@ -45,7 +45,7 @@ test.each([
 test.each([
   [true, ["i", "releases of i"]],
   [false, ["i"]],
-])("the answer that 0.7.0 remembered still holds: %s", async (readsReleases, identities) => {
+])("the answer that 0.7.0 or 0.8.0 remembered still holds: %s", async (readsReleases, identities) => {
   showInformationMessage.mockReset();
   const store = openStore({ ...remembered, readsReleases });
   await askToReadReleases(store, "i");

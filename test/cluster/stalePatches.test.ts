@@ -70,7 +70,7 @@ async function installPatched(text: string, disturbance: string, field: string) 
   return release;
 }
 
-/** Like `installPatched`, with the script and the plugin that versions 0.5.0 to 0.7.0 wrote. */
+/** Like `installPatched`, with the script and the plugin that versions 0.5.0 to 0.8.0 wrote. */
 async function installPatchedBefore(text: string, disturbance: string, patches?: string) {
   const release = await install(text, disturbance);
   const sample = path.join(import.meta.dirname, "../data/formatV1/postRenderer");
@@ -106,6 +106,21 @@ test("positional patches that 0.7.0 wrote are still applied and understood", { t
   expect(await release.shell("kubectl set env deploy/worker --list")).toContain("TZ=slow\nMODE=fast");
   await release.pack({ "all.yaml": printChart("LANG", "TZ", "MODE") });
   expect((await release.check()).stdout).toMatch(/patches.yaml:.* has moved from position 1 to 2/);
+});
+
+test("a keyed patch that 0.8.0 wrote is still applied and understood", { timeout }, async () => {
+  const sample = readFileSync(path.join(import.meta.dirname, "../data/formatV1/patches-a4dd7d87.yaml"), "utf8");
+  const printChart = (...variables: string[]): string => `${printRole("configmaps")}---\n${printWorker(...variables)}`;
+  const release = await installPatchedBefore(
+    printChart("TZ", "MODE"),
+    `${grantDeletion} && kubectl set env deploy/worker MODE=fast`,
+    sample.slice(emptyPostRendererPatches.length),
+  );
+  expect(release.read(patchesFile)).toBe(sample);
+  expect(await release.shell(readRules)).toBe("configmaps=get delete;");
+  expect(await release.shell("kubectl set env deploy/worker --list")).toContain("MODE=fast");
+  await release.pack({ "all.yaml": printChart("TZ", "MODE").replaceAll("slow", "steady") });
+  expect((await release.check()).stdout).toMatch(/patches.yaml:.* a change of the chart .* does not arrive/);
 });
 
 describe("a new first item", () => {
