@@ -4,14 +4,14 @@
  */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { type ObjectBeforeAndAfter, printBeforeAndAfter } from "./stateDiff.ts";
+import { type ObjectBeforeAndAfter, type PrintedObjectYaml, printBeforeAndAfter } from "./stateDiff.ts";
 
 export interface DiffAnnotations {
   /** The lines of the header comment, starting with the verdict. */
   readonly summary: readonly string[];
   /** The captions of the left and right side, such as "Live" and "After the apply". */
   readonly captions: readonly [string, string];
-  /** Comments above fields on the right side. */
+  /** Comments above fields. */
   readonly comments?: readonly { readonly path: FieldPath; readonly text: string }[];
 }
 
@@ -40,23 +40,38 @@ export function composeDiff(
   const summaryLines = printedStates === undefined ? [...summary, "The object is too large to show"] : summary;
   const buildHeader = (caption: string): string[] =>
     summaryLines.toSpliced(maxLinesAboveCaption, 0, caption).map((line) => `# ${toSanitizedLine(line)}`);
-  const locatedComments = comments.map(({ path, text }, index) => ({
-    text,
-    index,
-    line: printedStates?.after.findLineOfField(path) ?? 0,
+  const locatedComments = comments.map(({ path, text }) => ({
+    text: `# ${toSanitizedLine(text)}`,
+    afterLine: printedStates?.after.findLineOfField(path) ?? 0,
+    beforeLine: printedStates && findReplacedLine(printedStates, path),
   }));
+  const beforeLines = buildHeader(captions[0]);
+  for (const [lineNumber, line] of (printedStates?.before.text ?? "").split("\n").entries()) {
+    for (const { text, beforeLine } of locatedComments) if (beforeLine === lineNumber) beforeLines.push(text);
+    beforeLines.push(line);
+  }
   const afterLines = buildHeader(captions[1]);
   const commentLines: number[] = [];
   for (const [lineNumber, line] of (printedStates?.after.text ?? "").split("\n").entries()) {
-    for (const { text, index } of locatedComments.filter((comment) => comment.line === lineNumber)) {
+    for (const [index, { text, afterLine }] of locatedComments.entries()) {
+      if (afterLine !== lineNumber) continue;
       commentLines[index] = afterLines.length;
-      afterLines.push(`# ${toSanitizedLine(text)}`);
+      afterLines.push(text);
     }
     afterLines.push(line);
   }
-  return {
-    before: [...buildHeader(captions[0]), printedStates?.before.text ?? ""].join("\n"),
-    after: afterLines.join("\n"),
-    commentLines,
-  };
+  return { before: beforeLines.join("\n"), after: afterLines.join("\n"), commentLines };
+}
+
+/**
+ * The line of a field on the left side, if the right side replaces it. A comment above such a line stands on both
+ * sides, so that it is not coloured as an addition. Above an unchanged line, VS Code could fold that comment away.
+ */
+function findReplacedLine(
+  { before, after }: Readonly<Record<"before" | "after", PrintedObjectYaml>>,
+  path: FieldPath,
+): number | undefined {
+  if (!before.hasField(path) || !after.hasField(path)) return undefined;
+  const getText = (side: PrintedObjectYaml): string | undefined => side.text.split("\n")[side.findLineOfField(path)];
+  return getText(before) === getText(after) ? undefined : before.findLineOfField(path);
 }

@@ -8,7 +8,12 @@ import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { describeSecretsInDiff } from "../../../shared/masking/objectDiffs.ts";
 import { convertMaskedStringData } from "../../../shared/ownership/model/stringData.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { getChildValue, listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
+import {
+  getChildValue,
+  listValueChildren,
+  type MapFieldOrListItem,
+  valueAtPath,
+} from "../../../shared/typed/atPath.ts";
 import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
@@ -27,6 +32,7 @@ export interface PrintedObjectYaml {
   readonly text: string;
   /** The zero-based line of a field, or of its nearest printed ancestor. */
   findLineOfField(path: FieldPath): number;
+  hasField(path: FieldPath): boolean;
 }
 
 /** Prints the object before and after the write. Returns undefined if it is too large to print. */
@@ -127,7 +133,7 @@ function printObjectYaml(
   type: SchemaType,
   redactValues: (object: Value) => Value,
 ): PrintedObjectYaml {
-  if (object === undefined) return { text: "", findLineOfField: () => 0 };
+  if (object === undefined) return { text: "", findLineOfField: () => 0, hasField: () => false };
   const yaml = printYaml(redactValues(object), { indent: 2, indentSeq: true });
   let parsedYaml: { readonly root: YamlNode | undefined; readonly lines: LineIndex } | undefined;
   return {
@@ -136,6 +142,7 @@ function printObjectYaml(
       parsedYaml ??= { root: parseYaml(yaml, 0).root, lines: createLineIndex(yaml) };
       return parsedYaml.lines.positionAt(findFieldOffset(parsedYaml.root, { value: object, type }, path) ?? 0).line;
     },
+    hasField: (path) => valueAtPath(object, path, type) !== undefined,
   };
 }
 

@@ -1,9 +1,10 @@
 /** Lists the steps that the user must take after saving a review's edits: run its commands, and then apply. */
 
 import type { ReviewStep } from "../../../shared/protocol/review.ts";
-import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { capitalize, toSanitizedLine } from "../../../shared/util/text.ts";
 import { listRemainingSteps, type RemainingStep } from "../../applyUnit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import { describeOptionStep } from "../../checks/resolutions/public.ts";
 
 interface CommandLines {
   readonly line: string;
@@ -56,5 +57,8 @@ function toApplyStep(
   // would also affect files that were not reviewed.
   const scope = unitName === undefined ? ` (${siblings?.areIncluded ? "these files" : "this file"} only)` : "";
   const line = options.map((option) => option.arguments.join(" ") || option.text).join(" ");
-  return { kind: "option", text: text + scope, line };
+  // The verdict and the line to copy both name the option, so the step between them does not.
+  const onlyOption = options.length === 1 ? options.find((option) => option.text === line) : undefined;
+  const step = onlyOption ? capitalize(describeOptionStep({ ...onlyOption, text: "this option" })) : text;
+  return { kind: "option", text: step + scope, line };
 }

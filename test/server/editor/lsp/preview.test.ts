@@ -56,9 +56,10 @@ test("the preview is a diff of only what the apply changes, and the diff follows
     "-# Live (live/web.json)",
     "-  replicas: 5",
     "+# The apply fails and changes nothing. Below is what forcing it would do",
-    "+# ✖ Conflict with the HPA",
     "+  replicas: 3",
   ]);
+  expect(shown.diffs[0]?.before).toContain("# ✖ Conflict with the HPA\n  replicas: 5\n");
+  expect(shown.diffs[0]?.after).toContain("# ✖ Conflict with the HPA\n  replicas: 3\n");
   expect(shown.diffs[0]?.problems?.[0]?.contested?.offers.map(({ intent }) => intent)).toEqual([
     "leave",
     "take-theirs",
@@ -79,6 +80,14 @@ test("a choice opens the review of the source, which may be another file than th
   expect(shown.diffs[0]?.problems?.[0]?.source.uri).toBe(await workspace.open("base/web.yaml"));
   const { files } = await choose(workspace, shown, "take-theirs");
   expect(files.map(applyFileEdits)).toEqual([manifest.replace("replicas: 3", "replicas: 5")]);
+});
+
+test("the step of Keep mine leaves the option's name to the line that is copied", async () => {
+  const workspace = await startWorkspace(plainFiles);
+  const shown = await preview(workspace, { uri: await workspace.open("web.yaml") });
+  expect((await choose(workspace, shown, "keep-mine")).steps).toEqual([
+    { kind: "option", text: "Apply once with this option (this file only)", line: "--force-conflicts" },
+  ]);
 });
 
 test("a unit shows the objects that change, failures first, and counts the others", async () => {
