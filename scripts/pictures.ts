@@ -14,8 +14,11 @@ const folder = path.join(root, "docs/pictures");
 
 /** The steps of the walkthrough. */
 const steps = ["sample", "why", "preview", "owners"];
-/** The frames of the README's animation, in milliseconds: a hover, a squiggle, the light bulb, and Remove's result. */
-const story = { hover: 3500, sample: 2000, why: 4500, solve: 4000, removed: 2500 };
+/**
+ * The frames of the README's animation, in milliseconds: a squiggle with its choices, its reason, the light bulb, Remove's
+ * result, and a hover. A viewer that plays no animation shows only the first.
+ */
+const story = { sample: 3000, why: 4500, solve: 4000, removed: 2500, hover: 3500 };
 /** The left editor, in a window of 1,280 by 800 at two pixels each. */
 const area: Area = { x: 22, y: 76, width: 1716, height: 1046 };
 
@@ -23,7 +26,7 @@ const area: Area = { x: 22, y: 76, width: 1716, height: 1046 };
 const previewArea: Area = { ...area, height: 1032 };
 
 /** The side bar and the editor beside it. */
-const changesArea: Area = { x: 0, y: 0, width: 1900, height: 800 };
+const changesArea: Area = { x: 0, y: 0, width: 2260, height: 800 };
 
 /** The right editor group. */
 const reviewArea: Area = { x: 1284, y: 76, width: 1266, height: 1454 };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import { open, pictures, replace, squiggles, statusItem, workspaceFile } from "./editor.ts";
-import { click, shows, statusBar, textsOf } from "./page.ts";
+import { click, shows, standsStill, statusBar, textsOf } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
 const treeRow = ".sidebar .monaco-list-row";
@@ -13,6 +13,14 @@ async function rename(from: string, to: string): Promise<void> {
   const edit = new vscode.WorkspaceEdit();
   edit.renameFile(workspaceFile(from), workspaceFile(to));
   assert.ok(await vscode.workspace.applyEdit(edit));
+}
+
+/** At its default width, the side bar cuts the descriptions of the rows that the manual's picture shows. */
+async function widenSideBar(): Promise<void> {
+  await executeCommand("workbench.action.focusSideBar");
+  for (let step = 0; step < 3; step++) await executeCommand("workbench.action.increaseViewSize");
+  await executeCommand("workbench.action.focusActiveEditorGroup");
+  await standsStill();
 }
 
 export const run: () => Promise<void> = suite({
@@ -42,6 +50,7 @@ export const run: () => Promise<void> = suite({
       assert.equal((await textsOf(lens)).length, 1);
       await shows(".sidebar .message", "since origin/main · no cluster");
       await shows(treeRow, "Connect to Cluster");
+      await widenSideBar();
       await pictures("changes");
       await click(treeRow, "wiki/wiki-dataPersistentVolumeClaim");
       await shows(".monaco-diff-editor", "would delete it");
