@@ -38,8 +38,8 @@ import type { RowFinding, Rule } from "../rule.ts";
  * is, Argo CD sends the whole live list. This is a warning, or information if nothing shows that the difference is your
  * edit. A single value that another manager owns is reported only if it is.
  *
- * [The `lookup` that Leave writes into a chart](../field-keeps-changing.md#if-the-file-needs-the-field) works as such a
- * rule. Only Git shows an edit of your value behind it. Without that history, or with `--set`, any difference is
+ * [The `lookup` that `resolve` writes into a chart](../field-keeps-changing.md#if-the-file-needs-the-field) works as
+ * such a rule. Only Git shows an edit of your value behind it. Without that history, or with `--set`, any difference is
  * information.
  *
  * Flux fails if the file lacks an ignored field: `replicas` before the HPA has written it, or a part of an atomic map,

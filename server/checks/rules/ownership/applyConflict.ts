@@ -32,9 +32,9 @@ import { describeConflict } from "./conflictMessages.ts";
  * After an edit by hand, Take theirs therefore ends with a command that makes the field yours again. If you skip it,
  * that next conflict offers it once more.
  *
- * A field that is known to be filled, as by an HPA, is best left. Whether you, they or both changed the field is [worked
- * out from what was last applied](../concepts.md#glossary). Where that does not decide, the finding states the choices
- * and recommends none.
+ * If a controller such as an HPA is known to keep setting the field, remove it from your file. Otherwise the advice
+ * depends on whether you, they or both changed the field since it was [last applied](../concepts.md#glossary). Where
+ * that does not decide, the finding states the choices and recommends none.
  *
  * Nothing is left to choose if the file already has all of the other manager's changes to a list or text: force once.
  *
