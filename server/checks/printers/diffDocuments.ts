@@ -11,8 +11,8 @@ export interface DiffAnnotations {
   readonly summary: readonly string[];
   /** The captions of the left and right side, such as "Live" and "After the apply". */
   readonly captions: readonly [string, string];
-  /** Comments above fields. */
-  readonly comments?: readonly { readonly path: FieldPath; readonly text: string }[];
+  /** Comments above fields on the right side. One that `isProblem` is on the left side too, where it can be. */
+  readonly comments?: readonly { readonly path: FieldPath; readonly text: string; readonly isProblem?: boolean }[];
 }
 
 export interface DiffDocuments {
@@ -40,10 +40,10 @@ export function composeDiff(
   const summaryLines = printedStates === undefined ? [...summary, "The object is too large to show"] : summary;
   const buildHeader = (caption: string): string[] =>
     summaryLines.toSpliced(maxLinesAboveCaption, 0, caption).map((line) => `# ${toSanitizedLine(line)}`);
-  const locatedComments = comments.map(({ path, text }) => ({
+  const locatedComments = comments.map(({ path, text, isProblem }) => ({
     text: `# ${toSanitizedLine(text)}`,
     afterLine: printedStates?.after.findLineOfField(path) ?? 0,
-    beforeLine: printedStates && findReplacedLine(printedStates, path),
+    beforeLine: isProblem && printedStates ? findReplacedLine(printedStates, path) : undefined,
   }));
   const beforeLines = buildHeader(captions[0]);
   for (const [lineNumber, line] of (printedStates?.before.text ?? "").split("\n").entries()) {
@@ -64,7 +64,7 @@ export function composeDiff(
 }
 
 /**
- * The line of a field on the left side, if the right side replaces it. A comment above such a line stands on both
+ * The line of a field on the left side, if the right side replaces it. A problem above such a line stands on both
  * sides, so that it is not coloured as an addition. Above an unchanged line, VS Code could fold that comment away.
  */
 function findReplacedLine(

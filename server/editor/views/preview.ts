@@ -146,7 +146,11 @@ function buildObjectDiff(
   const { before, after, commentLines } = composeDiff(states, {
     summary,
     captions: [describeLeftSide(planned), caption],
-    comments: findings.map((finding) => ({ path: finding.path, text: formatFindingAsDiffComment(finding, planned) })),
+    comments: findings.map((finding) => ({
+      path: finding.path,
+      text: formatFindingAsDiffComment(finding, planned),
+      isProblem: true,
+    })),
   });
   const problems = findings.map(
     (finding, index): PreviewProblem => ({
