@@ -9,11 +9,12 @@
  * - `password`: it is hidden, whatever it looks like.
  * - `credential`: it is hidden, unless it is a switch, an amount, a duration or an address.
  * - `login`: as a single value it is a credential, like `REDIS_AUTH`. As a map it groups settings, like `auth`.
+ * - `account`: an unknown noun of a login, like `auth.robot`. It may say whose password this is, so a word is hidden.
  * - `related`: a setting about a secret, like `AUTH_PROVIDER`. It is hidden only if it looks like one.
  * - `reference`: it names another object or an image.
  * - `opaque`: a schema or ciphertext.
  */
-export type Secrecy = "password" | "credential" | "login" | "related" | "reference" | "opaque" | "plain";
+export type Secrecy = "password" | "credential" | "login" | "account" | "related" | "reference" | "opaque" | "plain";
 
 const fragmentPattern =
   /pass|pwd|pw(?![a-z\d-])|secret|token|credential|creds|key|cert|salt|auth|licen[cs]e|dsn|private/i;
@@ -49,6 +50,10 @@ const formWords = toSet("yaml yml json toml ini conf cfg properties env txt xml 
 const contentNouns = toSet(
   "value data string code pin hash users accounts login logins basic bearer jwt psk community",
 );
+
+/** The settings of a login, also in the plural. After `password` or `key` they may say whose it is. */
+const loginNouns = toSet(`user id role group org organization tenant email database db server service upstream
+  network subnet registry repository method type mode host path domain header claim realm audience issuer`);
 
 /** A name that starts with one of these is a question, as `ALLOW_EMPTY_PASSWORD` is. */
 const questionWords = toSet("allow enable disable use skip require create generate rotate show hide has is no");
@@ -115,7 +120,9 @@ function judgeWords(parent: Secrecy, words: readonly string[]): Secrecy {
   const isInSecrets = parent === "password" || parent === "credential";
   if (propertyNouns.has(noun) && (!isInSecrets || noun === "username")) return "related";
   if (all.includes("password") || all.includes("credential")) return "credential";
-  return contentNouns.has(noun) ? "credential" : "related";
+  if (contentNouns.has(noun)) return "credential";
+  const isOfLogin = all.includes("login") || parent === "account";
+  return isOfLogin && !loginNouns.has(noun.replace(/s$/, "")) ? "account" : "related";
 }
 
 export function suggestsSecret(secrecy: Secrecy): boolean {
@@ -124,7 +131,7 @@ export function suggestsSecret(secrecy: Secrecy): boolean {
 
 /** Whether a name says that its value is the secret itself, and not a setting of one. */
 export function namesSecret(secrecy: Secrecy): boolean {
-  return suggestsSecret(secrecy) && secrecy !== "related";
+  return secrecy === "password" || secrecy === "credential" || secrecy === "login";
 }
 
 /** Judges an entry of a map. `readText` gives the text of another entry of that map. */

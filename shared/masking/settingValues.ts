@@ -1,6 +1,6 @@
 /** Judges a value whose name suggests a secret: is it a setting all the same? In doubt, it is not. */
 
-import { type Secrecy, suggestsSecret } from "./secretNames.ts";
+import { namesSecret, type Secrecy, suggestsSecret } from "./secretNames.ts";
 
 /** These are no secret under any name. */
 const harmlessTexts: readonly string[] = ["", "true", "false", "null", '""', "''"];
@@ -34,9 +34,13 @@ export function isSettingValue(secrecy: Secrecy, text: string): boolean {
   const value = unquote(text.trim());
   if (secrecy === "password" || value.length > maxSettingLength) return false;
   if (switchPattern.test(value) || measurePattern.test(value) || isAddress(value)) return true;
-  if (/^-?\d+(?:\.\d+)?$/.test(value)) return isAmount(value, secrecy === "related" ? 5 : 3);
-  return secrecy === "related" && !loginPattern.test(value) && isReadable(value);
+  if (/^-?\d+(?:\.\d+)?$/.test(value)) return isAmount(value, namesSecret(secrecy) ? 3 : 5);
+  if (namesSecret(secrecy) || loginPattern.test(value) || !isReadable(value)) return false;
+  return secrecy === "related" || structurePattern.test(value);
 }
+
+/** A flag, a list, a path or an assignment. Words without such a structure may be a password that a person chose. */
+const structurePattern = /^--|[,/=]/;
 
 /** A scheme of HTTP with its credential, or `user:password`. */
 const loginPattern = /^(?:Bearer|Basic|Token) \S|^[\w.@-]{1,100}:(?![/ ]|\d{2,5}\b|$)/;

@@ -46,6 +46,8 @@ const credentialNames = words(`token TOKEN GITHUB_TOKEN accesstoken authToken TO
 const relatedNames = words(`AUTH_HEADER AUTH_CLIENT OAUTH_CONSUMER TOKEN_PREFIX SECRET_URL PASSWORD_RESET_URL cert
   TLS_CERT certificate LICENSE_NUMBER ROUTING_KEY keydata PRIVATE_LINK authcookie`);
 
+const accountNames = words("auth.robot AUTH_ADMIN basicAuthAnn OAUTH_CONSUMER auth.ldap.bind keystore.web LICENSE_ACME");
+
 const generated =
   words(`made-up-A-4711 hunter2 s3cr3t Passw0rd! P@ssword! 9f86d081884c7d659a2feaa0c55ad015 83749283749283
   xKfPqzLmWvBnRtYc qzjxkvbwpfmgtrhd c2VjcmV0LXZhbHVl 550e8400-e29b-41d4-a716-446655440000 /k3Jd9sLq0+Zx/8aPw
@@ -62,6 +64,11 @@ describe("a credential stays hidden", () => {
 
   test.each(credentialNames)("%s", (name) => {
     expect(listShown(name, [...generated, ...chosen])).toEqual([]);
+  });
+
+  test.each(accountNames)("%s, also as a plain word", (name) => {
+    const plainWords = words("swordfish Swordfish correct-horse-battery my.long.phrase p@ss 123456");
+    expect(listShown(name, [...generated, ...plainWords])).toEqual([]);
   });
 
   test.each(relatedNames)("%s, if it looks like one", (name) => {
@@ -81,6 +88,8 @@ test.each(
   PASSWORD_ENCODER=bcrypt PASSWORD_HISTORY=5 SECRET_BACKEND=vault SECRETS=/run/secrets/more BYPASS_CACHE=images
   SSL_PASSTHROUGH=on proxy_pass=http://backend-blue:8080 fastcgi_pass=127.0.0.1:9000 CERT_RENEW_BEFORE=720h
   default-ssl-certificate=ingress/wildcard PRIVATE_NETWORK=10.0.0.0/8 LICENSE_SERVER=licenses.example.com:27000
+  auth.type=ldap auth.database=orders auth.username=ann auth.roles=Editor auth.fallback=anonymous auth.admins=ann,bob
+  UPSTREAM=auth.example.com:8443
   DSN=postgres://db:5432/shop CREDENTIALS_PROVIDER=environment DB_PASSWORD=\${db-password} DB_PASSWORD=$DB_ROOT_PASSWORD`),
 )("the setting %s is shown", (setting) => {
   const [name = "", value = ""] = setting.split(/=(.*)/);
@@ -91,6 +100,8 @@ test.each([
   ["tokens:\n- made-up-1\n- swordfish\nlevel: info\n", "tokens:\n- *\n- *\nlevel: info\n"],
   ["- password: a\n  role: admin\n", "- password: *\n  role: admin\n"],
   ["auth:\n  enabled: false\n  role: Admin\n  robot: s3cr3t\n", "auth:\n  enabled: false\n  role: Admin\n  robot: *\n"],
+  ["auth:\n  robot: swordfish\n  type: ldap\n", "auth:\n  robot: *\n  type: ldap\n"],
+  ["auth:\n  guests:\n    org_role: Admin\n    ann: swordfish\n", "auth:\n  guests:\n    org_role: Admin\n    ann: *\n"],
   ["auth:\n  users:\n    ann: swordfish\n", "auth:\n  users:\n    ann: *\n"],
   ["credentials:\n  robot: swordfish\n  ttl: 5m\n", "credentials:\n  robot: *\n  ttl: 5m\n"],
   ["tokens:\n  9f86d081884c7d65: admin\n", "tokens:\n  *\n"],
@@ -122,12 +133,19 @@ test.each([
 test.each([
   "ssh://git@git.example.com/web.git",
   "Basic authentication is off",
+  "args:\n- --auth-anonymous\n- --verbose\n",
   "- name: API_KEY\n  valueFrom:\n    secretKeyRef:\n      name: web\n      key: api\n- name: LEVEL\n  value: info\n",
   "- key: HOME\n  value: /home/ann\n",
   "tolerations:\n- key: gpu\n  operator: Exists\n",
   'password: {{ env "DB_PASSWORD" | quote }}',
 ])("%j is shown", (text) => {
   expect(hide(text)).toBe(text);
+});
+
+test("a map of logins shows its settings, and hides the words under other keys", () => {
+  const settings = { type: "ldap", anonymous: { enabled: true, org_role: "Viewer" } };
+  const auth = { ...settings, robot: "swordfish", clients: [{ name: "web", key: "swordfish" }] };
+  expect(hide({ auth })).toEqual({ auth: { ...settings, robot: "*", clients: [{ name: "web", key: "*" }] } });
 });
 
 test("a file with a secret's name shows its keys and its switches", () => {
