@@ -20,7 +20,7 @@ import { createObjectQuotes, createSentenceRedactor, redactSentences } from "./q
 
 export interface PredictionHider {
   /** Redacts every sentence in `node`, which is about the fields at `paths`. */
-  redact<Node>(node: Node, paths?: readonly FieldPath[]): Node;
+  redact<Node>(node: Node, paths?: readonly FieldPath[]): Hidden<Node>;
   hideConsequence(consequence: Consequence): Consequence;
 }
 
@@ -31,7 +31,7 @@ export function createPredictionHider(snapshot: Snapshot, unitMasking?: Masking)
   const quotes = createObjectQuotes(masking, { secrets });
   return {
     redact: (node, paths = []) =>
-      redactSentences(node, createSentenceRedactor(quotes.listFieldTexts(paths), quotes.search)),
+      markHidden(redactSentences(node, createSentenceRedactor(quotes.listFieldTexts(paths), quotes.search))),
     hideConsequence: (consequence) => hideConsequence(masking, consequence, quotes.search),
   };
 }

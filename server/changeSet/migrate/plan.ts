@@ -16,7 +16,7 @@ import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
-import { createPredictionHider } from "../../applyUnit/masking/public.ts";
+import { createPredictionHider, type Hidden } from "../../applyUnit/masking/public.ts";
 import { listSentObjects, type SentObject } from "../../applyUnit/plan/public.ts";
 import type { Plan } from "../../applyUnit/types/public.ts";
 import { describeMigrationEffects } from "../../checks/printers/public.ts";
@@ -37,7 +37,7 @@ import { composeScriptLine } from "./scripts.ts";
  */
 export interface MigrationPlan {
   /** The objects that were applied client-side. */
-  readonly objects: readonly MigratedObject[];
+  readonly objects: readonly Hidden<MigratedObject>[];
   /** The number of objects whose live state could not be read. */
   readonly unread: number;
   /**

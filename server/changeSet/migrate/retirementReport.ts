@@ -3,10 +3,11 @@
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import type { Hidden } from "../../applyUnit/masking/public.ts";
 import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
 import type { RetiredObject } from "./retirements.ts";
 
-export function formatRetirements(objects: readonly RetiredObject[]): string {
+export function formatRetirements(objects: readonly Hidden<RetiredObject>[]): string {
   const [firstObject, secondObject] = objects;
   const sections =
     firstObject !== undefined && secondObject === undefined

@@ -14,7 +14,7 @@ import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { describeUnknownApplier } from "../../../shared/ownership/wording/words.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { createPredictionHider } from "../../applyUnit/masking/public.ts";
+import { createPredictionHider, type Hidden } from "../../applyUnit/masking/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import {
   allManagers,
@@ -65,9 +65,20 @@ interface RetirementConsequence extends Pick<Consequence, "category" | "text"> {
 /** Undefined if the object has no entry of that manager which can be retired. */
 export function planObjectRetirement(
   file: string,
-  givenSnapshot: Snapshot,
+  snapshot: Snapshot,
   managerName: string,
   masking?: Masking,
+): Hidden<RetiredObject> | undefined {
+  const retired = toRetiredObject(file, snapshot, managerName, masking);
+  // The preview is redacted by its fields. This also covers the other sentences, such as the problem.
+  return retired && createPredictionHider(snapshot, masking).redact(retired);
+}
+
+function toRetiredObject(
+  file: string,
+  givenSnapshot: Snapshot,
+  managerName: string,
+  masking: Masking | undefined,
 ): RetiredObject | undefined {
   const snapshot = withDeployerRole(givenSnapshot, managerName);
   const { applier, live } = snapshot;

@@ -2,6 +2,7 @@
  * `migrate --retire`: previews the retirement of former deployers, and gives its command or script, and an undo script.
  */
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import type { Hidden } from "../../applyUnit/masking/public.ts";
 import { countActions, listSentObjects } from "../../applyUnit/plan/public.ts";
 import type { Plan } from "../../applyUnit/types/public.ts";
 import {
@@ -24,7 +25,7 @@ export async function runRetire(
   retire: RetireOptions,
   environment: CliEnvironment,
 ): Promise<number> {
-  const objectsByIdentity = new Map<string, RetiredObject>();
+  const objectsByIdentity = new Map<string, Hidden<RetiredObject>>();
   let selectedCount = 0;
   const planRun = await planInputs(options, environment, {
     snapshots: true,
@@ -70,7 +71,7 @@ function dropSnapshots(plan: Plan): Plan {
 }
 
 /** A command is self-contained, unless its patch does not fit on a command line. */
-function toJsonReport(retiredObjects: readonly RetiredObject[], files: RetirementFiles | undefined): object {
+function toJsonReport(retiredObjects: readonly Hidden<RetiredObject>[], files: RetirementFiles | undefined): object {
   const objects = retiredObjects.map(({ patch, preview: _, ...object }) => ({
     ...object,
     command: object.command ?? (patch && files?.linesByPatch.get(patch)),
@@ -84,7 +85,7 @@ function toJsonReport(retiredObjects: readonly RetiredObject[], files: Retiremen
 }
 
 function printRetirements(
-  objects: readonly RetiredObject[],
+  objects: readonly Hidden<RetiredObject>[],
   files: RetirementFiles | undefined,
   { manager }: RetireOptions,
   notCheckedCount: number,

@@ -3,26 +3,20 @@
  * Invariant: it keeps only the last version, whose Secret values are masked, and the texts to hide.
  */
 
-import {
-  collectFormerSecrets,
-  collectSecrets,
-  decideMasking,
-  type MaskingOptions,
-  type Secrets,
-} from "../../../shared/masking/hiddenValues.ts";
+import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../applyUnit/liveState/public.ts";
+import { createHiddenComparison, type Hidden } from "../../applyUnit/masking/public.ts";
 import type { ObjectReadResult } from "../../io/cluster/ports.ts";
-import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { attributeChanges, type Manager, type OwnerChange, type WatchedValueChange } from "./attribution.ts";
 import { createFightTracker, type Fight } from "./fights.ts";
 
+type FieldEvent = WatchedValueChange | OwnerChange | Fight;
+
 export type WatchEvent =
-  | WatchedValueChange
-  | OwnerChange
-  | Fight
+  | Hidden<FieldEvent>
   /** The object changed while it was not watched, so the events that follow may combine several writes. */
   | { readonly type: "gap" }
   | { readonly type: "deleted" }
@@ -35,36 +29,21 @@ export interface ObjectEventReader {
   markRestart(): void;
 }
 
-const maxSecrets = 10_000;
-
-export function createObjectEventReader(type: SchemaType, { showsHidden }: MaskingOptions = {}): ObjectEventReader {
+export function createObjectEventReader(type: SchemaType, options: MaskingOptions = {}): ObjectEventReader {
   let last: LiveLookupResult | undefined;
   let mayHaveSkipped = false;
   let trackFights = createFightTracker();
-  let secrets: Secrets = [];
+  const compareHidden = createHiddenComparison(options);
 
-  /** Both versions hide the same texts, or masking would look like a change. A former secret stays hidden. */
-  function hideValues(versions: readonly [LiveObject, LiveObject]): readonly [LiveObject, LiveObject] {
-    const newSecrets = [
-      ...versions.flatMap(({ object }) => collectSecrets(object)),
-      ...collectFormerSecrets(versions[0].object, versions[1].object, [], hashWithProcessKey),
-    ];
-    const secretsById = new Map(
-      [...newSecrets, ...secrets].map((secret) => [`${secret.isByName} ${secret.text}`, secret]),
-    );
-    secrets = [...secretsById.values()].slice(0, maxSecrets);
-    const { live } = decideMasking({ written: [], live: secrets }, hashWithProcessKey, { showsHidden });
-    const hide = (version: LiveObject): LiveObject => ({ ...version, object: live.mask(version.object, []) });
-    return [hide(versions[0]), hide(versions[1])];
+  function listChanges(before: LiveObject, after: LiveObject): readonly FieldEvent[] {
+    const changes = attributeChanges(before, after, type);
+    const valueChanges = changes.filter((change) => change.type === "change");
+    return [...changes, ...trackFights(before, after, valueChanges)];
   }
 
   function compare(before: LiveLookupResult, after: LiveLookupResult): readonly WatchEvent[] {
-    if (before.state === "live" && after.state === "live" && getUid(before.live) === getUid(after.live)) {
-      const versions = hideValues([before.live, after.live]);
-      const changes = attributeChanges(...versions, type);
-      const valueChanges = changes.filter((change) => change.type === "change");
-      return [...changes, ...trackFights(...versions, valueChanges)];
-    }
+    if (before.state === "live" && after.state === "live" && getUid(before.live) === getUid(after.live))
+      return compareHidden([before.live, after.live], listChanges);
     trackFights = createFightTracker();
     const events: WatchEvent[] = [];
     if (before.state === "live") events.push({ type: "deleted" });

@@ -46,7 +46,9 @@ const credentialNames = words(`token TOKEN GITHUB_TOKEN accesstoken authToken TO
 const relatedNames = words(`AUTH_HEADER AUTH_CLIENT OAUTH_CONSUMER TOKEN_PREFIX SECRET_URL PASSWORD_RESET_URL cert
   TLS_CERT certificate LICENSE_NUMBER ROUTING_KEY keydata PRIVATE_LINK authcookie`);
 
-const accountNames = words("auth.robot AUTH_ADMIN basicAuthAnn OAUTH_CONSUMER auth.ldap.bind keystore.web LICENSE_ACME");
+const accountNames = words(
+  "auth.robot AUTH_ADMIN basicAuthAnn OAUTH_CONSUMER auth.ldap.bind keystore.web LICENSE_ACME",
+);
 
 const generated =
   words(`made-up-A-4711 hunter2 s3cr3t Passw0rd! P@ssword! 9f86d081884c7d659a2feaa0c55ad015 83749283749283
@@ -101,7 +103,10 @@ test.each([
   ["- password: a\n  role: admin\n", "- password: *\n  role: admin\n"],
   ["auth:\n  enabled: false\n  role: Admin\n  robot: s3cr3t\n", "auth:\n  enabled: false\n  role: Admin\n  robot: *\n"],
   ["auth:\n  robot: swordfish\n  type: ldap\n", "auth:\n  robot: *\n  type: ldap\n"],
-  ["auth:\n  guests:\n    org_role: Admin\n    ann: swordfish\n", "auth:\n  guests:\n    org_role: Admin\n    ann: *\n"],
+  [
+    "auth:\n  guests:\n    org_role: Admin\n    ann: swordfish\n",
+    "auth:\n  guests:\n    org_role: Admin\n    ann: *\n",
+  ],
   ["auth:\n  users:\n    ann: swordfish\n", "auth:\n  users:\n    ann: *\n"],
   ["credentials:\n  robot: swordfish\n  ttl: 5m\n", "credentials:\n  robot: *\n  ttl: 5m\n"],
   ["tokens:\n  9f86d081884c7d65: admin\n", "tokens:\n  *\n"],

@@ -1,5 +1,6 @@
 /** What the text of `blame --watch` leaves out. test/cluster/blameWatch.test.ts has the flag and the JSON. */
 import { expect, test } from "vitest";
+import { createHiddenComparison } from "../../../../server/applyUnit/masking/public.ts";
 import { attributeChanges } from "../../../../server/cli/watch/attribution.ts";
 import { describeWatchEvent } from "../../../../server/cli/watch/eventText.ts";
 import { createFightTracker } from "../../../../server/cli/watch/fights.ts";
@@ -16,13 +17,17 @@ function watchVersions(...contents: readonly string[]): readonly string[] {
     return { live: snapshot.live.live, type: snapshot.kind.type };
   });
   const trackFights = createFightTracker();
+  const compareHidden = createHiddenComparison();
   const foldStatus = createStatusFolder();
   return versions.flatMap(({ live, type }, index) => {
     const before = versions[index - 1]?.live;
     if (before === undefined) return [];
-    const events = attributeChanges(before, live, type);
-    const changes = events.filter((event) => event.type === "change");
-    return foldStatus([...events, ...trackFights(before, live, changes)]).map(describeWatchEvent);
+    const hiddenEvents = compareHidden([before, live], (...hidden) => {
+      const events = attributeChanges(...hidden, type);
+      const changes = events.filter((event) => event.type === "change");
+      return [...events, ...trackFights(...hidden, changes)];
+    });
+    return foldStatus(hiddenEvents).map(describeWatchEvent);
   });
 }
 

@@ -3,6 +3,7 @@
  * server.
  */
 import { expect, test } from "vitest";
+import { createHiddenComparison } from "../../../../server/applyUnit/masking/public.ts";
 import { attributeChanges } from "../../../../server/cli/watch/attribution.ts";
 import { describeWatchEvent } from "../../../../server/cli/watch/eventText.ts";
 import { createFightTracker } from "../../../../server/cli/watch/fights.ts";
@@ -18,11 +19,14 @@ function watchAlternation(...contents: readonly string[]): readonly string[] {
     return { live: snapshot.live.live, type: snapshot.kind.type };
   });
   const trackFights = createFightTracker();
+  const compareHidden = createHiddenComparison();
   return versions.flatMap(({ live, type }, index) => {
     const before = versions[index - 1]?.live;
     if (before === undefined) return [];
-    const changes = attributeChanges(before, live, type).filter((change) => change.type === "change");
-    return [...changes, ...trackFights(before, live, changes)].map(describeWatchEvent);
+    return compareHidden([before, live], (...hidden) => {
+      const changes = attributeChanges(...hidden, type).filter((change) => change.type === "change");
+      return [...changes, ...trackFights(...hidden, changes)];
+    }).map(describeWatchEvent);
   });
 }
 
