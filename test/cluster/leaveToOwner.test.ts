@@ -369,9 +369,13 @@ test.each(setups)(
 
     const copy = folderWith(files);
     const { code, stderr } = await runCommand(`fix --unowned --write ${inputs}`, copy.root, namespace);
+    // `fix` has written the files, so a command that reads them replaces the pipeline.
+    const isPipeline = fix.copies?.startsWith("kubectl apply view-last-applied ");
     expect({ code, stderr, files: readFiles(copy.root, files) }).toEqual({
       code: 0,
-      stderr: expect.stringContaining(fix.copies ?? ""),
+      stderr: isPipeline
+        ? expect.stringMatching(/run this: (?:kubectl kustomize \S+ \| )?kubectl apply set-last-applied -f /)
+        : expect.stringContaining(fix.copies ?? ""),
       files: setup.lacksEvidence ? files : fixedFiles,
     });
 

@@ -1,6 +1,6 @@
 /**
- * After a client-side Remove, `resolve` prints `set-last-applied` for the whole file or overlay if that ends as the exact
- * pipeline does. Seeded histories with other edits pending are played twice on the real server: with what `resolve`
+ * After a client-side Remove, `resolve` and `fix` print `set-last-applied` for the whole file or overlay if that ends as
+ * the exact pipeline does. Seeded histories with other edits pending are played on the real server: with what each
  * prints, and with the pipeline. `PROPERTY_SEED` draws others.
  */
 import path from "node:path";
@@ -101,8 +101,29 @@ interface LiveItem {
   readonly data?: object;
 }
 
+type Route = "resolve" | "fix" | "exact";
+
+/** Makes the edit, and returns the commands that are advised with it. */
+async function removeReplicas(route: Route, root: string, inputs: string): Promise<readonly string[]> {
+  const variables = { KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
+  const run = (line: string) => cli(line, { cwd: root, client: createCluster(), variables });
+  if (route === "fix") {
+    const listCommands = async (flags: string) =>
+      (await run(`fix ${flags} ${inputs}`)).stderr.match(/(?<=unless you first run this: ).*/g) ?? [];
+    // Until the file is written, the short command would record the field again.
+    expect(await listCommands("--unowned")).toEqual([expect.stringContaining(exactStart)]);
+    return listCommands("--unowned --write");
+  }
+  const { stdout } = await run(`resolve -o json --choose replicas=leave --write -- kubectl apply ${inputs}`);
+  const report: Report = JSON.parse(stdout);
+  const recipe = route === "exact" ? report.fields[0]?.resolutions.find(({ intent }) => intent === "leave") : report;
+  return recipe?.steps.flatMap((step) => step.command ?? []) ?? [];
+}
+
+const exactStart = "kubectl apply view-last-applied ";
+
 /** Returns the command that was run, and the objects after the apply. */
-async function play({ isOverlay, pending }: History, namespace: string, isExact: boolean) {
+async function play({ isOverlay, pending }: History, namespace: string, route: Route) {
   const objects = createObjects();
   const { root, write } = folderWith({
     "app/all.yaml": print(objects),
@@ -113,15 +134,18 @@ async function play({ isOverlay, pending }: History, namespace: string, isExact:
   const source = isOverlay ? "-k app" : "-f app/all.yaml";
   await kubectl(`create namespace ${namespace}`);
   await kubectl(`apply ${source}`);
-  await kubectl("scale deploy/web --replicas=5");
+  // `fix` leaves a field only to a controller.
+  const asAutoscaler = "--subresource=scale --field-manager=kube-controller-manager";
+  await kubectl(
+    route === "fix"
+      ? `patch deploy/web ${asAutoscaler} --type=merge -p {"spec":{"replicas":5}}`
+      : "scale deploy/web --replicas=5",
+  );
   for (const { edit } of pending) edit(objects);
   write("app/all.yaml", print(objects));
 
-  const variables = { KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
-  const line = `resolve -o json --choose replicas=leave --write -- kubectl apply ${source} -n ${namespace} --kubeconfig ${cluster.kubeconfig}`;
-  const report: Report = JSON.parse((await cli(line, { cwd: root, client: createCluster(), variables })).stdout);
-  const recipe = isExact ? report.fields[0]?.resolutions.find(({ intent }) => intent === "leave") : report;
-  const [command = "", ...others] = recipe?.steps.flatMap((step) => step.command ?? []) ?? [];
+  const inputs = `${source} -n ${namespace} --kubeconfig ${cluster.kubeconfig}`;
+  const [command = "", ...others] = await removeReplicas(route, root, inputs);
   expect(others).toEqual([]);
   const PATH = `${path.dirname(cluster.kubectlPath)}:${process.env.PATH}`;
   const result = await runProgram("sh", ["-ec", command], { folder: root, environment: { PATH } });
@@ -143,15 +167,17 @@ async function play({ isOverlay, pending }: History, namespace: string, isExact:
 test.each(histories.map((history, index) => [index, history.pending.map(({ name }) => name), history] as const))(
   "history %i, with %j pending",
   async (index, _, history) => {
-    const printed = await play(history, `forget-printed-${index}`, false);
-    const exact = await play(history, `forget-exact-${index}`, true);
+    const exact = await play(history, `forget-exact-${index}`, "exact");
+    expect(exact.command).toContain(exactStart);
     const shortStart = history.isOverlay
       ? "kubectl kustomize app | kubectl apply set-last-applied -f - "
       : "kubectl apply set-last-applied -f app/all.yaml ";
-    const exactStart = "kubectl apply view-last-applied ";
-    expect(exact.command).toContain(exactStart);
-    expect(printed.command).toContain(history.pending.some((edit) => edit.needsPipeline) ? exactStart : shortStart);
-    expect(printed.applied).toEqual(exact.applied);
-    expect(printed.applied[0]?.spec?.replicas).toBe(5);
+    const start = history.pending.some((edit) => edit.needsPipeline) ? exactStart : shortStart;
+    for (const route of ["resolve", "fix"] as const) {
+      const printed = await play(history, `forget-${route}-${index}`, route);
+      expect(printed.command, route).toContain(start);
+      expect(printed.applied, route).toEqual(exact.applied);
+      expect(printed.applied[0]?.spec?.replicas, route).toBe(5);
+    }
   },
 );

@@ -60,7 +60,9 @@ export async function planUnit(
     builtFile ??= build?.file;
     if (options.rewrite !== undefined)
       fragments.push({
-        rewrites: [await planRewrite({ context, file, build }, options.rewrite, planContext.fileAt)],
+        rewrites: [
+          await planRewrite({ context, file, build }, options.rewrite, planContext.fileAt, options.commandFolder),
+        ],
       });
     for (const fragment of build === undefined
       ? [planFile(planContext, file, options)]

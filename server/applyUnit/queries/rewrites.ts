@@ -37,11 +37,16 @@ interface SafeFixes {
 }
 
 /** Computes the edits of one `kind` for a unit's source files. `scope.file` is a plain manifest or a rendered text. */
-export async function planRewrite(scope: FixScope, kind: RewriteKind, fileAt: PlanContext["fileAt"]): Promise<Rewrite> {
+export async function planRewrite(
+  scope: FixScope,
+  kind: RewriteKind,
+  fileAt: PlanContext["fileAt"],
+  commandFolder: string | undefined,
+): Promise<Rewrite> {
   const { context, file, build } = scope;
   if (typeof kind === "object") return planKeepLiveRewrite(scope, kind.keepLivePaths);
   if (kind === "unowned") {
-    const removal = await planUnitRemoval(scope, {});
+    const removal = await planUnitRemoval(scope, { commandFolder });
     const usesOwnManagedFields = listObjectsOfFile(context.analysis, file).some((object) => {
       const snapshot = context.analysis.getSnapshot(object);
       return snapshot !== undefined && needsOwnManagedFields(object, snapshot);

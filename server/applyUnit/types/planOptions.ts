@@ -16,6 +16,8 @@ export interface PlanOptions {
   /** Set if no hint is shown or counted. A chart is then not traced only to locate one. */
   readonly ignoresHints?: boolean;
   readonly rewrite?: RewriteKind;
+  /** Where the commands of `rewrite` are run. Without it, their paths are absolute. */
+  readonly commandFolder?: string;
   /**
    * Collects the references between objects. `unaffected` means that the change does not touch the unit, so its objects
    * are treated as unchanged whatever actions were predicted.

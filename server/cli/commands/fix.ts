@@ -75,7 +75,7 @@ export const fixCommand: CliCommand<FixOptions> = {
 
 async function runFix(options: FixOptions, environment: CliEnvironment): Promise<number> {
   const { keepLivePaths } = options;
-  const planRun = await planInputs(options, environment, toPlanRequest(options));
+  const planRun = await planInputs(options, environment, toPlanRequest(options, environment.cwd));
   if (planRun === undefined) return exitCodes.usage;
   const exitCode = chooseExitCode(planRun, options, false);
   const allRewrites = planRun.plans.flatMap((plan) => plan.rewrites ?? []);
@@ -122,17 +122,19 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
       ? summarizeFixRun(planRun, writeFailures.length > 0 ? 0 : files.length, options.writesFiles, refusedCount)
       : "No file was changed: some inputs or live objects could not be read";
   const commandNotes =
-    exitCode === exitCodes.clean && writeFailures.length === 0 ? describeCommandsToRunFirst(removals) : [];
+    exitCode === exitCodes.clean && writeFailures.length === 0
+      ? describeCommandsToRunFirst(removals, options.writesFiles)
+      : [];
   for (const line of [...notes, ...overlapNotes, ...writeFailures, summary, ...commandNotes])
     printLine(environment.stderr, line);
   if (writeFailures.length > 0) return exitCodes.unwritten;
   return exitCode === exitCodes.clean && refusedCount > 0 ? exitCodes.findings : exitCode;
 }
 
-function toPlanRequest({ keepLivePaths, removesUnownedFields }: FixOptions): PlanRequest {
+function toPlanRequest({ keepLivePaths, removesUnownedFields }: FixOptions, commandFolder: string): PlanRequest {
   if (keepLivePaths !== undefined) return { rewrite: { keepLivePaths }, locations: true };
   return removesUnownedFields
-    ? { rewrite: "unowned", locations: true, transformPlan: excuseCleanedExports }
+    ? { rewrite: "unowned", commandFolder, locations: true, transformPlan: excuseCleanedExports }
     : { rewrite: "preferred" };
 }
 

@@ -38,14 +38,27 @@ export function describeUnownedFields({ getFileName }: PlanRun, units: readonly 
  * Builds a warning for each command that the user must run before the next apply, which would otherwise reset the
  * removed field. These warnings are printed last because of that risk.
  */
-export function describeCommandsToRunFirst(units: readonly Removal[]): readonly string[] {
-  const notes = new Set<string>();
-  for (const { state, command, name, object } of units.flatMap(({ fields }) => fields)) {
-    if (state !== "ticked" || command === undefined) continue;
-    const place = command.lacksContext ? " against its cluster" : "";
-    notes.add(`warning: the next apply resets ${name} of ${object} unless you first run this${place}: ${command.line}`);
-  }
-  return [...notes];
+export function describeCommandsToRunFirst(units: readonly Removal[], isWritten: boolean): readonly string[] {
+  const editedUnits = units.filter(({ files }) => files.length > 0);
+  const steps = units.flatMap((unit) => {
+    // The short command reads the files, which must be as this unit's edits leave them. Overlays may share a file.
+    const isAsTried = isWritten && (unit.file !== undefined || editedUnits.every((other) => other === unit));
+    const shortCommand = isAsTried ? unit.preview?.commands.find(({ readsFiles }) => readsFiles) : undefined;
+    return unit.fields.flatMap(({ state, command, name, object }) => {
+      if (state !== "ticked" || command === undefined) return [];
+      return { subject: `${name} of ${object}`, command: (command.forgottenPaths && shortCommand) ?? command };
+    });
+  });
+  // The short command writes to every object of its file, so the patches that test a `generation` come first.
+  steps.sort((a, b) => Number(a.command.readsFiles === true) - Number(b.command.readsFiles === true));
+  return Array.from(
+    groupBy(steps, ({ command }) => command.line),
+    ([line, group]) => {
+      const subjects = formatList([...new Set(group.map(({ subject }) => subject))]);
+      const place = group[0].command.lacksContext ? " against its cluster" : "";
+      return `warning: the next apply resets ${subjects} unless you first run this${place}: ${line}`;
+    },
+  );
 }
 
 /** Names each unit's unknown appliers and resolved conflicts, and says whether its apply will succeed. */

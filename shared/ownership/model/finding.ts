@@ -225,6 +225,8 @@ export interface AdvisedCommand {
   readonly freedPaths?: readonly FieldPath[];
   /** The fields that the command takes out of the last-applied annotation. */
   readonly forgottenPaths?: readonly FieldPath[];
+  /** Set if the command reads the user's files, and so works only once the edits are saved. */
+  readonly readsFiles?: true;
   /** Set if `line` has placeholders for hidden values, and does not run until the user fills those in. */
   readonly hasHiddenValues?: true;
   /** Set if the command sends a JSON patch, which can then be written to a file. */

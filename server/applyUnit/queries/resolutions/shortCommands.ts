@@ -33,7 +33,7 @@ export async function shortenCommands(
     // The short command writes to every object of the file, so the patches that test a `generation` come first.
     commands = [
       ...commands.filter((command) => !replacedLines.has(command.line)),
-      { ...first, line, forgottenPaths, purpose: describeForgetting(forgottenPaths) },
+      { ...first, line, forgottenPaths, readsFiles: true, purpose: describeForgetting(forgottenPaths) },
     ];
   }
   return { ...preview, commands };

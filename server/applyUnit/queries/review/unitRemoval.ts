@@ -24,7 +24,7 @@ import { getSnapshot, type UnitDispute, type UnitObject } from "../../edits/unit
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { Change, FileEdits } from "../../types/change.ts";
-import type { LocatedUnownedField, ReviewRequest, UnitRemoval } from "../../types/review.ts";
+import type { LocatedUnownedField, UnitRemoval } from "../../types/review.ts";
 import { composeApplyLine } from "../resolutions/applyLine.ts";
 import { composeHelmLine } from "../resolutions/helmLine.ts";
 import type { ResolvedDispute } from "../resolutions/resolveDispute.ts";
@@ -44,12 +44,17 @@ import { toReviewedDispute } from "./reviewedDispute.ts";
 import { listNotices } from "./reviewNotices.ts";
 import { judgeApply, type ReviewExtent } from "./verdict.ts";
 
+interface UnitRemovalOptions extends LineRemovalOptions {
+  /** Where the commands are run if there is no review, which has its own folder. */
+  readonly commandFolder?: string | undefined;
+}
+
 /**
  * `scope.file` is the applied file: a plain manifest, or a build's rendered text. The verdict covers all its objects.
  */
 export async function planUnitRemoval(
   scope: FixScope,
-  options: LineRemovalOptions,
+  options: UnitRemovalOptions,
   extent: ReviewExtent = { siblings: [], name: scope.build?.name },
 ): Promise<UnitRemoval> {
   const objects = [scope, ...extent.siblings].flatMap(listScopeObjects);
@@ -97,7 +102,7 @@ export async function planUnitRemoval(
     disputes: resolved.map((result) => toReviewedDispute(result, getDisputedFieldId(result.target), scope)),
     notices,
     clusterName: findClusterName(objects),
-    ...(await combineSteps(scope, extent, objects, resolved, removed, review)),
+    ...(await combineSteps(scope, extent, objects, resolved, removed, options)),
   };
 }
 
@@ -171,7 +176,7 @@ async function combineSteps(
   objects: readonly UnitObject[],
   resolved: readonly ChosenDispute[],
   removed: Change,
-  review: ReviewRequest | undefined,
+  { review, commandFolder = review?.commandFolder }: UnitRemovalOptions,
 ): Promise<Partial<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">>> {
   const isReviewed = review !== undefined;
   const choices = resolved.flatMap(({ choice }) => choice ?? []);
@@ -187,7 +192,7 @@ async function combineSteps(
   const options = trial.preview.options
     .filter(({ enablesEdits }) => !trial.hasOpenConflict || enablesEdits)
     .map((option) => (option.enablesEdits === "postRenderer" ? { ...option, text: "the post-renderer" } : option));
-  const preview = { ...(await shortenCommands(objects, trial, review?.commandFolder)), options };
+  const preview = { ...(await shortenCommands(objects, trial, commandFolder)), options };
   const verdict =
     (isReviewed ? askForChoices(resolved) : undefined) ??
     (await judgeApply(scope, extent, steps, preview.options, preview.effects));
@@ -195,8 +200,8 @@ async function combineSteps(
     files: preview.files,
     preview,
     applyLine:
-      composeApplyLine([scope, ...extent.siblings], steps.options, review?.commandFolder) ??
-      (options.length === 0 ? undefined : composeHelmLine(scope, options, review?.commandFolder)),
+      composeApplyLine([scope, ...extent.siblings], steps.options, commandFolder) ??
+      (options.length === 0 ? undefined : composeHelmLine(scope, options, commandFolder)),
     verdict,
   };
 }
