@@ -102,6 +102,18 @@ test.each(sampleInShortRun("failed upgrades", conflicts, 3))(
   },
 );
 
+test("Markdown and JSON say what follows a failure, and nothing of it otherwise", async () => {
+  const release = await installPackedRelease(cluster, "helm4", chart);
+  const print = async (output: string) =>
+    (await release.run(`check -o ${output} -- ${upgrade} --set=mode=new --rollback-on-failure`)).stdout;
+  expect(JSON.parse(await print("json")).units[0]).not.toHaveProperty("afterFailure");
+  expect(await print("markdown")).not.toContain("Helm then");
+  await release.shell(hotfix);
+  const afterFailure = "Helm then rolls the other object back, and the rollback fails on the same conflict";
+  expect(JSON.parse(await print("json")).units).toMatchObject([{ afterFailure }]);
+  expect(await print("markdown")).toContain(afterFailure);
+});
+
 test("whether the rollback conflicts is left open if the release is not read", async () => {
   const release = await installPackedRelease(cluster, "helm4", chart);
   await release.shell(hotfix);

@@ -15,6 +15,7 @@ import type { Hidden } from "../../applyUnit/masking/public.ts";
 import {
   type ActionCounts,
   countActions,
+  getVerdict,
   isDeferred,
   isUncertain,
   listFindings,
@@ -86,6 +87,8 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
   readonly notChecked: readonly (JsonLocation & JsonReason)[];
   /** The objects that the change edits or removes, and that the apply leaves alone. Absent if there are none. */
   readonly unapplied?: readonly Omit<UnappliedChange, "note">[];
+  /** What the deployer leaves in the cluster after the failure. Absent unless the apply fails and that is modelled. */
+  readonly afterFailure?: string;
   /** Assumptions that the result rests on. Absent if there are none. */
   readonly notes?: readonly string[];
   /** The unchecked effects that the user has accepted as out of scope. Absent if there are none. */
@@ -226,6 +229,7 @@ function toJsonProblems(run: PlanRun, plan: Hidden<Plan>): JsonPreexistingProble
 
 function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
   const { id, name, tool, source, declaredAt } = plan.unit;
+  const { afterFailure } = getVerdict([plan]);
   const toJsonGap = ({
     file,
     range,
@@ -263,6 +267,7 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
         change,
       })),
     }),
+    ...(afterFailure !== undefined && { afterFailure }),
     ...(plan.notes?.length ? { notes: plan.notes } : {}),
     notChecked: plan.gaps.map(toJsonGap),
     ...(plan.outOfScope.length > 0 && { outOfScope: plan.outOfScope.map(toJsonGap) }),

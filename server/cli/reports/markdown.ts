@@ -111,8 +111,10 @@ export function printMarkdown(
   const verdicts = groupUnitsByVerdict(hasActions ? run.plans.filter((plan) => !isIdle(plan)) : run.plans).map(
     ({ label, names }) => `**${label}:** ${listFirst(names)}`,
   );
+  const { afterFailure } = getRunVerdict(run);
   const paragraphs = [
     headline,
+    ...(afterFailure === undefined ? [] : [toCodeSpan(afterFailure)]),
     ...caveats,
     ...describeUnfetched(withoutOldGaps(run.plans)),
     ...verdicts,
