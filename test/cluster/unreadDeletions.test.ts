@@ -46,7 +46,8 @@ async function install(namespace: string, template: string, helm: "helm3" | "hel
     const losses = findings.filter(({ dataLoss }) => dataLoss).map(({ object }) => `${object?.kind} ${object?.name}`);
     return { code, losses, gaps: units.flatMap(({ notChecked }) => notChecked) };
   }
-  return { repository, runHelm, kubectl, check };
+  const report = async (line: string) => (await programs.run("check", line.split(" "), { environment })).stdout;
+  return { repository, runHelm, kubectl, check, report };
 }
 
 test("a PVC that is due for deletion and may not be read gives exit code 3, with the server's reason", async () => {
@@ -99,7 +100,7 @@ test("the recipes of docs/ci.md fail a pull request that deletes a custom databa
   }
   await waitForCrd(cluster, `databases.${group}`);
   const database = `apiVersion: ${group}/v1\nkind: Database\nmetadata: {name: orders}\nspec: {storage: {size: 10Gi}}\n`;
-  const { repository, runHelm, kubectl, check } = await install("store", database);
+  const { repository, runHelm, kubectl, check, report } = await install("store", database);
   const role = getDocumentedRole("field-ownership");
   await kubectl("apply -f -", role);
 
@@ -116,10 +117,17 @@ test("the recipes of docs/ci.md fail a pull request that deletes a custom databa
   // The user has forgotten to add the group to the role.
   expect(await check(actionRecipe)).toMatchObject({
     code: 1,
-    gaps: [{ cause: "not-permitted", reason: expect.stringMatching(/Database orders.*cannot get/) }],
+    gaps: [
+      {
+        cause: "not-permitted",
+        reason: expect.stringMatching(/Database orders.*cannot get/),
+        nextStep: expect.stringContaining("--out-of-scope Database, which can let even data loss pass the check"),
+      },
+    ],
   });
   await kubectl("apply -f -", role.replace("[apps,", `[${group}, apps,`));
   for (const recipe of recipes) expect(await check(recipe)).toEqual({ code: 1, losses: ["Database orders"], gaps: [] });
+  expect(await report(`${actionRecipe} -o markdown`)).toContain("(deploy/shop/templates/data.yaml was deleted)");
 
   await runHelm("upgrade shop deploy/shop");
   expect(await kubectl("get databases --namespace store -o name")).toBe("");

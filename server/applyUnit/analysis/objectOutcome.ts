@@ -6,7 +6,7 @@ import { areControllers } from "../../../shared/ownership/consequences/controlle
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
 import { findReplacedSecretName } from "../../../shared/ownership/consequences/externalSecrets.ts";
 import { isAppliedClientSide } from "../../../shared/ownership/consequences/migration.ts";
-import { adviseOnLastManifest, type NextStep } from "../../../shared/ownership/model/nextStep.ts";
+import { adviseOnLastManifest, describeScopeFlag, type NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { isReleaseMissing } from "../../../shared/ownership/model/releaseState.ts";
 import { getServerAnswer } from "../../../shared/ownership/model/serverAnswer.ts";
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -254,7 +254,7 @@ function describeUnreadSecret({ replacedSecret, object }: Snapshot): readonly No
       cause: getGapCauseOfRead(replacedSecret),
       kinds: ["Secret"],
       reason: `it deletes any other keys of Secret ${findReplacedSecretName(object.value)}, which could not be read`,
-      nextStep: "Check that this Secret is new, or accept this with --out-of-scope Secret",
+      nextStep: `Check that this Secret is new, or accept this with ${describeScopeFlag("Secret")}`,
     },
   ];
 }

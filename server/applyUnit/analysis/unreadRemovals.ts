@@ -1,5 +1,6 @@
 /** Words the gaps for objects that an apply may delete, and that could not be read. */
 
+import { describeScopeFlag } from "../../../shared/ownership/model/nextStep.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
@@ -30,7 +31,7 @@ export function describeUnreadRemovals(removals: readonly UnreadRemoval[], why: 
       nextStep:
         failure?.nextStep ??
         (answer.state === "denied"
-          ? `Ask for permission to get it, or accept this with --out-of-scope ${key.kind}`
+          ? `Ask for permission to get it, or accept this with ${describeScopeFlag(key.kind)}`
           : "Check with kubectl whether that still exists"),
     };
   });

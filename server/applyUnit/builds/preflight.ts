@@ -1,5 +1,6 @@
 /** Runs `Deployer.preflight` for a rendered release, on what has been read of its cluster. */
 
+import { describeScopeFlag } from "../../../shared/ownership/model/nextStep.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { findCommandHarm } from "../../checks/rules/public.ts";
@@ -100,7 +101,7 @@ export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencie
   const gap = { kinds: ["Secret"], ...unit.declaredAt };
   if (failure.isUnanswered)
     return [{ ...gap, cause: "unreachable", reason: `${reason}: ${failure.problem}`, nextStep: "Check it again" }];
-  const nextStep = "Have somebody run helm status, or accept this with --out-of-scope Secret";
+  const nextStep = `Have somebody run helm status, or accept this with ${describeScopeFlag("Secret")}`;
   return [{ ...gap, cause: "unlisted-kinds", reason, nextStep }];
 }
 

@@ -5,7 +5,12 @@
  */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { adviseOnLastManifest, extendNextStep, type NextStep } from "../../../shared/ownership/model/nextStep.ts";
+import {
+  adviseOnLastManifest,
+  describeScopeFlag,
+  extendNextStep,
+  type NextStep,
+} from "../../../shared/ownership/model/nextStep.ts";
 import { isReleaseInstalled } from "../../../shared/ownership/model/releaseState.ts";
 import { findOwningHelmRelease } from "../../../shared/ownership/owners/owningRelease.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
@@ -228,7 +233,7 @@ function describeUnlistedKinds(
     return { cause: "unreachable", reason: `${subject} could not be listed: ${failure}`, nextStep: provideReleaseHint };
   const nextStep = extendNextStep(
     provideReleaseHint,
-    `, or accept this with --out-of-scope ${kinds.length === 1 ? kinds[0] : "unlisted-kinds"}`,
+    `, or accept this with ${describeScopeFlag(...(kinds.length === 1 ? kinds : ["unlisted-kinds"]))}`,
   );
   const reason =
     unlistedKinds.length === 0

@@ -116,6 +116,12 @@ export async function createCauseFinder(
     return toCause(referrer);
   }
 
+  /** A finding cannot point into a deleted file, so a note at the substitute location names it. */
+  function toDeletedFileCause(edit: Edit, file: string, range: Cause["range"]): Cause {
+    const note = `${toSlashes(path.relative(repositoryRoot ?? "", edit.file))} was deleted`;
+    return { file, range, note, edit, deletedFile: edit.file };
+  }
+
   function findDeletionCause(object: ObjectKey): Cause | undefined {
     const origin = former?.findOrigin(object);
     const deletion = {
@@ -134,21 +140,14 @@ export async function createCauseFinder(
       return { file: origin, range: { start: 0, end: 0 }, mayBeSecret: true };
     if (edit !== undefined && isDeleted(edit.file) && run.unit.declaration !== undefined) {
       const { file, range } = run.unit.declaredAt;
-      const note = `${toSlashes(path.relative(repositoryRoot ?? "", edit.file))} was deleted`;
-      return {
-        file,
-        range: locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range,
-        note,
-        edit,
-        deletedFile: edit.file,
-      };
+      return toDeletedFileCause(edit, file, locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range);
     }
     // If the object was renamed, use the location of the removal finding on the object with the new name.
     const removed = objectsById.get(getObjectId(object));
     const successor = removed?.removal?.successor;
     // A plain Helm release has no deployer object to blame for a deleted template, so keep the finding's location.
     if (edit !== undefined && isDeleted(edit.file) && removed !== undefined && successor === undefined)
-      return { file: removed.file, range: removed.range, edit, deletedFile: edit.file };
+      return toDeletedFileCause(edit, removed.file, removed.range);
     const renamed =
       successor &&
       run.objects.find(

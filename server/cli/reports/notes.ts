@@ -3,7 +3,7 @@
  */
 
 import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
-import { formatNextStep, needsRelease } from "../../../shared/ownership/model/nextStep.ts";
+import { describeScopeFlag, formatNextStep, needsRelease } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import {
@@ -98,9 +98,7 @@ function suggestScope(objects: readonly SentObject[]): string[] {
   const kinds = new Set(
     objects.flatMap(({ object, notChecked }) => (notChecked?.cause === "not-permitted" ? object.kind : [])),
   );
-  return kinds.size === 0
-    ? []
-    : [`hint: if these may not be read by design, pass --out-of-scope ${[...kinds].join(",")}`];
+  return kinds.size === 0 ? [] : [`hint: if these may not be read by design, pass ${describeScopeFlag(...kinds)}`];
 }
 
 /**

@@ -22,6 +22,11 @@ export function adviseOnLastManifest(isUnreadable: boolean): NextStep {
     : { text: "Read the release with --read-release", flag: "read-release" };
 }
 
+/** Words the flag that accepts these kinds or causes, with its cost: no `--fail-on` sees what was not read. */
+export function describeScopeFlag(...names: readonly string[]): string {
+  return `--out-of-scope ${names.join(",")}, which can let even data loss pass the check`;
+}
+
 export function formatNextStep(step: NextStep): string {
   return typeof step === "string" ? step : step.text;
 }

@@ -54,7 +54,7 @@ test("a refused Secret exits 3 until its kind or cause is accepted, and every re
   const world = { cwd: folderWith({ "a.yaml": `${settings}---\n${secret}` }).root, cluster: denied };
   expect(await cli("check -f a.yaml", world)).toMatchObject({
     code: 3,
-    stderr: expect.stringContaining("--out-of-scope Secret"),
+    stderr: expect.stringContaining("--out-of-scope Secret, which can let even data loss pass the check"),
   });
   expect((await cli("check -f a.yaml --out-of-scope ConfigMap,encrypted", world)).code).toBe(3);
   expect(await cli("check -f a.yaml --strict --out-of-scope not-permitted", world)).toEqual({
