@@ -56,6 +56,7 @@ export function listBuildFailures(
       causeTexts: listCauseTexts(problem),
       identity: JSON.stringify([condition, withoutPositions(detail)]),
       advice: patchFailure?.advice ?? formatNextStep(problem.nextStep ?? "Correct this and check again"),
+      ...(problem.refusedFile !== undefined && { refusedFile: problem.refusedFile }),
       ...(patchFailure?.fixes && { fixes: patchFailure.fixes }),
       file,
       range:

@@ -170,6 +170,7 @@ function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFindi
     ...(refusal.isSecretDenied && { cause: "unlisted-kinds" as const, kinds: ["Secret"] }),
     reason: refusal.message,
     ...(refusal.shortMessage !== undefined && { shortReason: refusal.shortMessage }),
+    ...(refusal.refusedFile !== undefined && { refusedFile: refusal.refusedFile }),
     nextStep: refusal.nextStep ?? nextStepByRefusalCode[refusal.code],
     ...locateRenderProblem(unit, refusal),
   }));

@@ -56,6 +56,8 @@ interface InPlan extends LocatedFinding, SourceLocation {
   readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
   /** The key path of the chart value whose edit causes a finding about a whole release. */
   readonly causeKeys?: readonly string[] | undefined;
+  /** The file that the read policy refuses, if the build fails for that reason. */
+  readonly refusedFile?: string;
   /** Set if the base of the change has this finding too. */
   readonly isPreexisting?: true;
   /** Set by the editor for an error that the base has too, if it keeps one of the user's changes from being applied. */

@@ -164,6 +164,8 @@ export interface Gap extends NotCheckedReason, SourceLocation {
    * unit.
    */
   readonly isOutsideOpenFile?: true;
+  /** The file that the read policy refuses, if that is the cause. */
+  readonly refusedFile?: string;
   /** Set if only the objects that the apply deletes are unknown, and not those that it sends. */
   readonly isAboutDeletions?: true;
   /** Set if the base revision has this gap too, and the change does not affect it. It still counts as a gap. */

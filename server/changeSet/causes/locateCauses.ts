@@ -139,10 +139,16 @@ export function createCauseLocator(
     const gaps = [...run.gaps];
     const findings = run.findings.flatMap((finding) => {
       const located = locate(finding);
-      const { detail, file, range } = finding;
+      const { detail, file, range, refusedFile } = finding;
       // If a comment ignores the failure of the whole unit, add a gap, so that the unit does not count as checked.
       if (located === undefined && isUnitFailure(finding) && !run.isSetAside)
-        gaps.push({ cause: "invalid-input", reason: detail, file, range });
+        gaps.push({
+          cause: "invalid-input",
+          reason: detail,
+          file,
+          range,
+          ...(refusedFile !== undefined && { refusedFile }),
+        });
       return located ?? [];
     });
     const objects = run.objects.map((planned) => {

@@ -89,7 +89,14 @@ export function settleUnitFailures(
     gaps: [
       ...plan.gaps,
       ...failures.map(
-        ({ detail: reason, file, range }): Gap => ({ cause: "render-failed", reason, nextStep, file, range }),
+        ({ detail: reason, file, range, refusedFile }): Gap => ({
+          cause: "render-failed",
+          reason,
+          nextStep,
+          file,
+          range,
+          ...(refusedFile !== undefined && { refusedFile }),
+        }),
       ),
     ],
   };

@@ -18,10 +18,6 @@ import {
 import type { CliEnvironment } from "../model.ts";
 import { describeUnreadable } from "./inputs.ts";
 
-interface RefusedInput extends ReadRefusal {
-  readonly file: string;
-}
-
 interface ScreenedInputs {
   readonly inputs: readonly InputFileText[];
   readonly problems: readonly string[];
@@ -29,7 +25,7 @@ interface ScreenedInputs {
    * The files that were found in a folder and that the read policy refuses. A refused file that the user named directly
    * is reported in `problems` instead.
    */
-  readonly refused: readonly RefusedInput[];
+  readonly refused: readonly ReadRefusal[];
 }
 
 /**
@@ -49,7 +45,7 @@ export async function listLinkedRootProblems({ root }: Revision, { cwd }: CliEnv
 export async function screenInputs(files: readonly InputFileText[], isUserSupplied = false): Promise<ScreenedInputs> {
   const inputs: InputFileText[] = [];
   const problems: string[] = [];
-  const refused: RefusedInput[] = [];
+  const refused: ReadRefusal[] = [];
   for (const input of files) {
     const { name, path: file, isNamed, text } = input;
     const refusal =
@@ -62,7 +58,7 @@ export async function screenInputs(files: readonly InputFileText[], isUserSuppli
       problems.push(describeUnreadable(name, `${refusal.message}. ${refusal.nextStep}`));
     // Report a file that Git ignores only if it looks like a manifest. Most such files, as in node_modules, would not
     // have been checked anyway.
-    else if (refusal.cause !== "ignored" || couldBeManifest(text)) refused.push({ ...refusal, file });
+    else if (refusal.cause !== "ignored" || couldBeManifest(text)) refused.push(refusal);
   }
   return { inputs, problems, refused };
 }
@@ -73,17 +69,17 @@ export async function screenInputs(files: readonly InputFileText[], isUserSuppli
  * ignores is never part of the change.
  */
 export function planRefusedInputs(
-  refused: readonly RefusedInput[],
+  refused: readonly ReadRefusal[],
   plans: readonly Plan[],
   repositoryRoots: readonly string[],
   base: Revision | undefined,
 ): readonly Plan[] {
   if (refused.length === 0) return [];
-  const gapReasons = plans.flatMap(({ gaps }) => gaps.map(({ reason }) => reason));
-  const reported = new Set([...gapReasons, ...listFindings(plans).map(({ detail }) => detail)]);
+  const reports = [...plans.flatMap(({ gaps }) => gaps), ...listFindings(plans)];
+  const reportedFiles = new Set(reports.map(({ refusedFile }) => refusedFile));
   const changedFiles = new Set(base?.changedFiles);
   return refused.flatMap((refusal) => {
-    if (reported.has(refusal.message)) return [];
+    if (reportedFiles.has(refusal.file)) return [];
     const unit = createRefusedFileUnit(refusal.file, refusal, repositoryRoots);
     const isUnaffected =
       base !== undefined && !listFolderAndAncestors(refusal.file).some((target) => changedFiles.has(target));

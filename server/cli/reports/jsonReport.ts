@@ -235,6 +235,7 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     range,
     shortReason: _,
     unlistedGenerators: __,
+    refusedFile: ___,
     ...explanation
   }: Gap): JsonLocation & JsonReason => ({
     ...toJsonLocation(run, plan, { file, range }),

@@ -14,6 +14,8 @@ export interface UnitRuleFinding extends FindingStatement, Partial<SourceLocatio
   /** Overrides the rule's default severity. */
   readonly severity?: Severity;
   readonly fixes?: readonly TextFix[];
+  /** The file that the read policy refuses, if the build fails for that reason. */
+  readonly refusedFile?: string;
 }
 
 /** A quick fix that edits the finding's own file. */

@@ -404,6 +404,8 @@ export interface RenderProblem {
   readonly isUpgradeOnly?: true;
   /** Set if the cause is a Secret that the user may not list, which `--out-of-scope Secret` accepts. */
   readonly isSecretDenied?: true;
+  /** The file that the read policy refuses, if that is the cause. */
+  readonly refusedFile?: string;
 }
 
 export type FileRange = Pick<RenderProblem, "file" | "range">;
@@ -443,7 +445,7 @@ export const gapCauseByRefusalCode: Readonly<Record<RenderProblem["code"], GapCa
 };
 
 type RenderErrorDetails = {
-  readonly [Key in "nextStep" | "shortMessage" | "failure"]?: RenderProblem[Key] | undefined;
+  readonly [Key in "nextStep" | "shortMessage" | "failure" | "refusedFile"]?: RenderProblem[Key] | undefined;
 };
 
 /** An error that carries a `RenderProblem`. Thrown during rendering and caught by `Renderer.render`. */

@@ -32,8 +32,9 @@ export function throwRenderError({
   nextStep,
   shortMessage,
   failure,
+  refusedFile,
 }: RenderProblem): never {
-  throw new RenderError(code, message, { file, range }, { nextStep, shortMessage, failure });
+  throw new RenderError(code, message, { file, range }, { nextStep, shortMessage, failure, refusedFile });
 }
 
 /** Refuses a unit for a reason that stops the real tool too. */
@@ -48,12 +49,12 @@ export function throwFailureAt(
 
 /** Describes a read that the policy refuses, at the value that names the file or else at the start of `file`. */
 export function toReadProblem(
-  { message, nextStep, effect }: ReadRefusal,
+  { file: refusedFile, message, nextStep, effect }: ReadRefusal,
   file: string,
   referrer?: LocatedValue,
 ): RenderProblem {
   const location = referrer ? locateValueOnly(referrer) : { file, range: { start: 0, end: 0 } };
-  return { code: "outside", message, nextStep, ...location, ...(effect === "fails" && { failure: {} }) };
+  return { code: "outside", message, nextStep, refusedFile, ...location, ...(effect === "fails" && { failure: {} }) };
 }
 
 /**

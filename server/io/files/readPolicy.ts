@@ -71,6 +71,7 @@ export interface ReadScope {
 }
 
 export interface ReadRefusal {
+  readonly file: string;
   /**
    * `outside`: the path itself leaves the repository. `link`: a link in it does. `spelling`: its case is not Git's.
    * `excluded`: see `SourceExclusion`.
@@ -187,6 +188,7 @@ async function findExclusionRefusal(file: string, scope: ReadScope): Promise<Rea
   if (!(await findStats(file))?.isFile()) return undefined;
   const name = toSlashes(toRelativePath(root, file));
   return {
+    file,
     cause: "excluded",
     effect: isOptional ? "lacks" : "fails",
     message: `${name} is excluded by ${gitSource.exclusion.origin}, so ${gitSource.tool} does not get it`,
@@ -208,6 +210,7 @@ async function findSpellingRefusal(file: string, scope: ReadScope): Promise<Read
   const gitName = spellAsInGit(spelling, name, toSlashes(toRelativePath(await resolveRealPath(root), realPath)));
   if (gitName === name) return undefined;
   return {
+    file,
     cause: "spelling",
     effect: isOptional ? "lacks" : "fails",
     message: `${name} is spelled ${gitName} in Git, so ${gitSource?.tool} does not find it`,
@@ -359,15 +362,22 @@ async function describeRefusal(cause: ReadRefusal["cause"], file: string, scope:
   const effect = (await findStats(path.join(root, ".git"))) && predictEffect(cause, scope);
   const name = toSlashes(path.relative(root, file));
   if (cause === "git")
-    return { cause, effect, message: `${name} leads into .git, which is never read`, nextStep: "Remove the reference" };
+    return {
+      file,
+      cause,
+      effect,
+      message: `${name} leads into .git, which is never read`,
+      nextStep: "Remove the reference",
+    };
   if (cause !== "ignored") {
     const nextStep =
       cause === "link" ? "Replace the link with a file in the repository" : "Move the file into the repository";
-    return { cause, effect, message: `${path.basename(file)} lies outside of the repository`, nextStep };
+    return { file, cause, effect, message: `${path.basename(file)} lies outside of the repository`, nextStep };
   }
   const consequence = effect ? `${gitSource?.tool} does not get it` : "it is not read when revisions are compared";
   const alternative = effect ? "remove the reference" : "check without --base and --changed-since";
   return {
+    file,
     cause,
     effect,
     message: `Git ignores ${name}, so ${consequence}`,

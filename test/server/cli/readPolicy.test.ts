@@ -237,6 +237,13 @@ describe("the verdict", () => {
     },
   );
 
+  test("a refused link is a gap although a unit reports another link of the same name", async () => {
+    const link = "-> ../../outside/planted.yaml";
+    const { errors, gaps } = await check(prepare(application, { "plain/extra.yaml": link, "other/extra.yaml": link }));
+    expect(errors).toEqual([expect.stringContaining("extra.yaml lies outside of the repository")]);
+    expect(gaps).toEqual(["extra.yaml lies outside of the repository"]);
+  });
+
   test("a link is a gap where Argo CD is configured to accept it", async () => {
     const settings = { "params.yaml": configMap("argocd-cmd-params-cm", '{reposerver.allow.oob.symlinks: "true"}') };
     const { errors, gaps } = await check(
@@ -263,8 +270,9 @@ describe("the verdict", () => {
 
   test("Argo CD has a .git of its own, so reading that is a gap", async () => {
     const change = { "app.yaml": argo("app", ", helm: {fileParameters: [{name: notes, path: ../.git/config}]}") };
-    const { errors, gaps } = await check(prepare({ ...chart("app"), "app.yaml": argo("app") }, change));
+    const { errors, gaps, stdout } = await check(prepare({ ...chart("app"), "app.yaml": argo("app") }, change));
     expect([errors, gaps]).toEqual([[], [".git/config leads into .git, which is never read"]]);
+    expect(stdout).not.toContain("refusedFile");
   });
 
   test.each<[string, Tree, Tree]>([
