@@ -151,7 +151,7 @@ export interface FindingStatement {
   readonly contested?: FieldOffers | undefined;
   /** The managers whose role is unknown or only guessed, if that may be why no resolution is recommended. */
   readonly unknownManagers?: readonly string[] | undefined;
-  /** Set if the finding words rows of the three-way diff, and so is about a difference between the file and the cluster. */
+  /** Set if the finding words rows of the three-way diff: a difference between the file and the cluster. */
   readonly isAboutRows?: true;
   /** Set if those rows have two sides to choose from. `findDispute` returns them. */
   readonly isDisputed?: true | undefined;
