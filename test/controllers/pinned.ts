@@ -83,6 +83,8 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "claim,extras,set-loses-go-template",
     "server-side-diff,port-edited-by-hand,remove-claim",
     "object-becomes-hook",
+    "claim-only-labelled,edit-readme",
+    "server-side,force-claim",
   ],
 };
 

@@ -31,6 +31,7 @@ import { describeCase, describeFigures, listDeviations, nameCase } from "./repor
 import { trySettling } from "./settling/settle.ts";
 import { shrink, toSignature } from "./shrink.ts";
 import { argoCd } from "./tools/argo.ts";
+import { hasArgoWithHelm3 } from "./tools/argoInstallation.ts";
 import { kustomizeController } from "./tools/flux.ts";
 import { findHelmPrograms } from "./tools/helm.ts";
 import { findTool, tools } from "./tools/index.ts";
@@ -62,8 +63,9 @@ function readCount(name: "seed" | "commits" | "shrink"): number {
   return Number(text);
 }
 
-function toRenderers({ tool }: Outcome, programs: Programs): Renderers {
-  return { kubectl: `${programs.kubernetes}/kubectl`, helm: programs[findTool(tool).renderer ?? ""] };
+function toRenderers({ tool, before }: Outcome, programs: Programs): Renderers {
+  const renderer = hasArgoWithHelm3(before.objects) ? "helm3" : findTool(tool).renderer;
+  return { kubectl: `${programs.kubernetes}/kubectl`, helm: programs[renderer ?? ""] };
 }
 
 /**

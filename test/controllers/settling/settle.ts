@@ -53,7 +53,7 @@ export async function trySettling(
     cluster: createCluster(),
     kubeconfig: cluster.kubeconfig,
     kubectl: cluster.kubectlPath,
-    helm: programs.helm3,
+    helm: programs.helm4,
   };
   try {
     const oddScenarios = listOddScenarios();
@@ -108,7 +108,7 @@ function createScenario(
   return { id, recipe: { seed: index, steps: [] }, before: commit, after: commit, disturbances: [], rewrites: [] };
 }
 
-/** One Application for each of the three comparisons. */
+/** One Application for each way to apply and to compare. */
 function listOddScenarios(): readonly Scenario[] {
   const print = (objects: typeof oddObjects): Files =>
     Object.fromEntries(
@@ -117,11 +117,11 @@ function listOddScenarios(): readonly Scenario[] {
         printYaml({ ...object, metadata: { name, ...(object.metadata as Json) } }),
       ]),
     );
-  const serverSideDiff = { annotations: { "argocd.argoproj.io/compare-options": "ServerSideDiff=true" } };
+  const clientSideDiff = { annotations: { "argocd.argoproj.io/compare-options": "ServerSideDiff=false" } };
   return [
     createScenario(0, print({ ...oddObjects, ...changedByNextApply, ...clientSideOddObjects }), {}),
-    createScenario(1, print({ ...oddObjects, ...changedByNextApply }), { isServerSide: true }),
-    createScenario(2, print(oddObjects), { isServerSide: true }, serverSideDiff),
+    createScenario(1, print({ ...oddObjects, ...changedByNextApply }), { isServerSide: true }, clientSideDiff),
+    createScenario(2, print(oddObjects), { isServerSide: true }),
   ];
 }
 

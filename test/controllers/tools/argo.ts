@@ -24,7 +24,7 @@ import {
 
 export const argoCd: Tool = {
   name: "argo-cd",
-  renderer: "helm3",
+  renderer: "helm4",
   needsGarbageCollector: true,
   steps: argoSteps,
   print: printArgoRepository,

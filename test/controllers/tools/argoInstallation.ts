@@ -5,14 +5,14 @@ import { join } from "node:path";
 import type { ClusterClient } from "../../cluster/connect.ts";
 import { installDefinitions } from "../clusterState.ts";
 import { printYaml } from "../generate/print.ts";
-import type { Manifest } from "../manifest.ts";
+import { getAt, type Manifest } from "../manifest.ts";
 import type { Programs } from "../model.ts";
 import { buildProgram, type Controller, runInstallScript, startController } from "../processes.ts";
 import { argoNamespace, createArgoObject } from "./argoRepository.ts";
 import { findHelmPrograms } from "./helm.ts";
 
 /** The version in argoCd/go.mod. */
-const version = "v3.2.11";
+const version = "v3.6.7";
 
 export interface Installation {
   /** Holds the bare repositories, each at the path of its URL. */
@@ -36,6 +36,13 @@ export function findArgoPrograms(): Programs {
     "git-daemon": join(ask("git --exec-path"), "git-daemon"),
     redis,
   };
+}
+
+/** Whether a recorded cluster ran an Argo CD before 3.5, which renders with Helm 3. */
+export function hasArgoWithHelm3(objects: readonly Manifest[]): boolean {
+  return objects.some((object) =>
+    /\/argocd:v3\.[0-4]\./.test(String(getAt(object, "spec.template.spec.containers.0.image"))),
+  );
 }
 
 function listInstalledObjects(): readonly Manifest[] {
@@ -90,8 +97,7 @@ function listInstalledObjects(): readonly Manifest[] {
 }
 
 /** With these, an Application that never settles heals itself only once. */
-const healOnceFlags =
-  "--self-heal-backoff-timeout-seconds=36000 --self-heal-backoff-cap-seconds=36000 --self-heal-backoff-cooldown-seconds=36000";
+const healOnceFlags = "--self-heal-backoff-timeout-seconds=36000 --self-heal-backoff-cap-seconds=36000";
 
 /**
  * The ports are fixed, since the suite has a network namespace of its own. A test that waits for a self-heal needs
@@ -102,7 +108,7 @@ export async function installArgo(
   programs: Programs,
   heals: "once" | "always" = "once",
 ): Promise<Installation> {
-  const { argocd = "", helm3 = "", kustomize = "", redis = "" } = programs;
+  const { argocd = "", helm4 = "", kustomize = "", redis = "" } = programs;
   await installDefinitions(cluster, [argocd]);
   for (const object of listInstalledObjects()) await cluster.create(object);
   const createFolder = (name: string): string => {
@@ -111,7 +117,7 @@ export async function installArgo(
   };
   const bin = createFolder("bin");
   const gitFolder = createFolder("git");
-  symlinkSync(helm3, join(bin, "helm"));
+  symlinkSync(helm4, join(bin, "helm"));
   symlinkSync(kustomize, join(bin, "kustomize"));
   const environment = {
     PATH: `${bin}:${process.env.PATH}`,
@@ -139,7 +145,7 @@ export async function installArgo(
     // With a cached revision, an edited ApplicationSet would run its new generator on the files of the last commit.
     startComponent(
       "repo-server",
-      "--address=127.0.0.1 --metrics-address=127.0.0.1 --redis=127.0.0.1:6379 --disable-tls --parallelismlimit=3 --revision-cache-expiration=2s",
+      "--address=127.0.0.1 --metrics-address=127.0.0.1 --redis=127.0.0.1:6379 --disable-tls --client-ca-path= --parallelismlimit=3 --revision-cache-expiration=2s",
     ),
   ];
   const controllers: Installation["controllers"] = [

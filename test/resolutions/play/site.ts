@@ -56,7 +56,7 @@ export function toProgramFolder(cluster: ClusterClient, helm: "helm3" | "helm4")
 }
 
 export function toEnvironment({ stage: { cluster }, history, id }: Site): Record<string, string> {
-  const helm = history.tool === "helm4" ? "helm4" : "helm3";
+  const helm = history.tool === "helm4" || history.tool === "argo-cd" ? "helm4" : "helm3";
   return {
     PATH: `${toProgramFolder(cluster, helm)}${delimiter}${process.env.PATH}`,
     HOME: cluster.folder,

@@ -381,6 +381,29 @@ test.each([
   },
 );
 
+test.each([
+  ["v3.5.1", "", syncs],
+  [undefined, "", syncs],
+  ["v3.6.7", "", "blocked comparison-error"],
+  ["v3.6.7", "ServerSideDiff=false", syncs],
+])(
+  "from 3.6, ServerSideApply=true turns on server-side diff, which an immutable change fails despite Force: %s %s",
+  async (version, option, verdict) => {
+    const createFrozenConfig = (level: string): Manifest => ({
+      ...config("a", level, { "sync-options": "Force=true,Replace=true" }),
+      immutable: true,
+    });
+    const lines = await check({
+      before: [createFrozenConfig("info")],
+      after: [createFrozenConfig("debug")],
+      spec: withOptions("ServerSideApply=true"),
+      annotations: { "compare-options": option },
+      ...(version && { version }),
+    });
+    expect(lines[0]).toBe(verdict);
+  },
+);
+
 const localSource = { repoURL: "https://git.example.com/acme/fleet.git", path: "app" };
 const chartFiles = { "app/Chart.yaml": "name: web\nversion: 1.0.0\n", "prod.yaml": "" };
 const valuesSource = { repoURL: localSource.repoURL, ref: "values" };

@@ -72,7 +72,14 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
 
 function chooseMethod(request: ApplyRequest): ComparisonPolicy["method"] {
   if (usesServerSideDiff(request)) return "dry-run";
-  return hasSyncOption(request, "ServerSideApply=true") ? "structured-merge" : "three-way";
+  return hasStructuredMergeDiff(request) && hasSyncOption(request, "ServerSideApply=true")
+    ? "structured-merge"
+    : "three-way";
+}
+
+/** Argo CD 3.6 replaced the structured merge diff with server-side diff. An unknown version counts as an earlier one. */
+export function hasStructuredMergeDiff(config: DeployerConfig): boolean {
+  return isVersionAtLeast(config, 3, 6) !== true;
 }
 
 export function usesServerSideDiff(config: DeployerConfig): boolean {
@@ -80,7 +87,8 @@ export function usesServerSideDiff(config: DeployerConfig): boolean {
   if (options.includes("ServerSideDiff=false")) return false;
   return (
     options.includes("ServerSideDiff=true") ||
-    stringAt(config.parameters, "data", "controller.diff.server.side")?.toLowerCase() === "true"
+    stringAt(config.parameters, "data", "controller.diff.server.side")?.toLowerCase() === "true" ||
+    (!hasStructuredMergeDiff(config) && readAppSyncOptions(config).includes("ServerSideApply=true"))
   );
 }
 

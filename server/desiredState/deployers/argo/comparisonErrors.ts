@@ -10,7 +10,7 @@ import type { DeployerConfig } from "../deployer.ts";
 import { indexObjectKeys } from "../inventory.ts";
 import type { ApplyStep, UnitSteps } from "../unitRun.ts";
 import { listStatusResources } from "./cascade.ts";
-import { usesServerSideDiff } from "./comparison.ts";
+import { hasStructuredMergeDiff, usesServerSideDiff } from "./comparison.ts";
 import { enablesHelmInCluster } from "./sources/buildSettings.ts";
 import { listSources } from "./sources/source.ts";
 import { isGlob } from "./sources/valueFiles.ts";
@@ -94,7 +94,10 @@ export function failsComparison(config: DeployerConfig, { role, facts, object }:
 }
 
 function comparesBySchema(config: DeployerConfig): boolean {
-  return usesServerSideDiff(config) || readAppSyncOptions(config).includes("ServerSideApply=true");
+  return (
+    usesServerSideDiff(config) ||
+    (hasStructuredMergeDiff(config) && readAppSyncOptions(config).includes("ServerSideApply=true"))
+  );
 }
 
 function findFailingObject(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
