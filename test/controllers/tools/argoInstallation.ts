@@ -1,6 +1,6 @@
 /** Runs Argo CD's application controller, ApplicationSet controller and repo server, with Redis and a Git server. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, symlinkSync } from "node:fs";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterClient } from "../../cluster/connect.ts";
 import { installDefinitions } from "../clusterState.ts";
@@ -119,6 +119,8 @@ export async function installArgo(
   const gitFolder = createFolder("git");
   symlinkSync(helm4, join(bin, "helm"));
   symlinkSync(kustomize, join(bin, "kustomize"));
+  // The repo server runs this script of its image for each commit. It prints the signature, and no commit here has one.
+  writeFileSync(join(bin, "git-verify-wrapper.sh"), "#!/bin/sh\n", { mode: 0o755 });
   const environment = {
     PATH: `${bin}:${process.env.PATH}`,
     ARGOCD_FAKE_IN_CLUSTER: "true",
