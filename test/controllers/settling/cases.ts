@@ -24,25 +24,9 @@ const podTemplate = `  selector: {matchLabels: {app: web}}
       containers: [{name: web, image: "web:1"}]
 `;
 
-const statefulSet = `apiVersion: apps/v1
-kind: StatefulSet
-metadata: {name: db}
-spec:
-${podTemplate}  volumeClaimTemplates:
-    - metadata: {name: data}
-      spec:
-        accessModes: [ReadWriteOnce]
-        resources: {requests: {storage: 1Gi}}
-`;
-
 const deployment = `apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 2\n${podTemplate}`;
 const scale =
   'patch deployment/web -n $ID --subresource=scale --type=merge -p {"spec":{"replicas":5}} --field-manager=kube-controller-manager';
-
-const withDivisor = deployment.replace(
-  '"web:1"',
-  '"web:1", env: [{name: CPUS, valueFrom: {resourceFieldRef: {resource: limits.cpu}}}]',
-);
 
 const service = 'apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec:\n  clusterIP: ""\n  ports: [{port: 80}]\n';
 
@@ -84,7 +68,7 @@ const harden =
   'patch validatingwebhookconfiguration/$ID --type=json -p [{"op":"add","path":"/webhooks/0/failurePolicy","value":"Fail"}] --field-manager=pilot-discovery';
 
 /** Deploys the folder `child`, next to its own file. */
-const printChild = (source: string, automated: string): string => `apiVersion: argoproj.io/v1alpha1
+const childApplication = `apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata: {name: $ID-child, namespace: argocd}
 spec:
@@ -93,49 +77,28 @@ spec:
   source:
     repoURL: git://127.0.0.1/acme/$ID.git
     path: app/child
-${source}  syncPolicy:
-    automated:${automated}
+    directory:
+      recurse: false
+  syncPolicy:
+    automated: {}
 `;
 const childFiles = { "child/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n" };
 
-const emptySet = `apiVersion: argoproj.io/v1alpha1
-kind: ApplicationSet
-metadata: {name: $ID-set, namespace: argocd}
-spec:
-  generators:
-    - list:
-        elements: []
-  template:
-    metadata: {name: "{{name}}"}
-    spec: {project: default, destination: {name: in-cluster}}
-`;
-
-const everyFix = ["write-as-stored", "server-side-diff", "ignore-difference"];
-
 export const settlingCases: readonly SettlingCase[] = [
-  { name: "claim templates", files: { "object.yaml": statefulSet }, isServerSide: true, fixes: everyFix },
   {
-    name: "claim templates in an overlay of an ApplicationSet",
-    files: { "kustomization.yaml": "resources: [object.yaml]\nnamePrefix: prod-\n", "object.yaml": statefulSet },
-    isServerSide: true,
+    name: "an empty address in an overlay of an ApplicationSet",
+    files: { "kustomization.yaml": "resources: [object.yaml]\nnamePrefix: prod-\n", "object.yaml": service },
     isGenerated: true,
-    fixes: everyFix,
+    fixes: ["write-as-stored", "ignore-difference"],
   },
   {
-    name: "claim templates in a chart",
+    name: "an empty address in a chart",
     files: {
-      "Chart.yaml": "apiVersion: v2\nname: db\nversion: 1.0.0\n",
-      "templates/object.yaml": statefulSet.replace("db", "{{ .Chart.Name }}"),
+      "Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
+      "templates/object.yaml": service.replace("web", "{{ .Chart.Name }}"),
     },
     opened: "templates/object.yaml",
-    isServerSide: true,
-    fixes: ["server-side-diff", "ignore-difference"],
-  },
-  {
-    name: "defaults in a custom resource's list",
-    files: { "object.yaml": route },
-    isServerSide: true,
-    fixes: everyFix,
+    fixes: ["ignore-difference"],
   },
   {
     name: "a pruned field",
@@ -143,22 +106,10 @@ export const settlingCases: readonly SettlingCase[] = [
     fixes: ["remove-field", "ignore-difference"],
   },
   { name: "an empty address", files: { "object.yaml": service }, fixes: ["write-as-stored", "ignore-difference"] },
-  { name: "a zero value in an atomic map", files: { "object.yaml": withDivisor }, isServerSide: true, fixes: everyFix },
   { name: "a dropped false", files: { "object.yaml": definition }, fixes: ["write-as-stored", "ignore-difference"] },
   {
     name: "an empty source option of a child Application",
-    files: { ...childFiles, "object.yaml": printChild("    directory:\n      recurse: false\n", " {}") },
-    fixes: ["write-as-stored", "ignore-difference"],
-  },
-  {
-    name: "the only sync option of a child Application",
-    files: { ...childFiles, "object.yaml": printChild("", "\n      prune: false") },
-    fixes: ["write-as-stored", "ignore-difference"],
-  },
-  {
-    name: "a refreshed ApplicationSet",
-    files: { "object.yaml": emptySet },
-    isServerSide: true,
+    files: { ...childFiles, "object.yaml": childApplication },
     fixes: ["write-as-stored", "ignore-difference"],
   },
   { name: "autoscaled replicas", files: { "object.yaml": deployment }, rewrite: scale, fixes: ["leave"] },

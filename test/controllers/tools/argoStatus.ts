@@ -34,11 +34,14 @@ export function isAutomated(application: Manifest): boolean {
   return policy !== undefined && getAt(policy, "enabled") !== false;
 }
 
-/** Whether a sync waits for a hook, a deletion or an object's health, and no refresh is requested. */
+/**
+ * Whether a sync waits for a hook, a deletion or an object's health, or a deleted Application waits for its objects to
+ * go, and no refresh is requested.
+ */
 export function awaitsEvent(application: Manifest): boolean {
-  return (
-    /^waiting for /.test(String(getAt(application, "status.operationState.message"))) && !hasRefreshRequest(application)
-  );
+  const isDeleted = application.kind === "Application" && application.metadata.deletionTimestamp !== undefined;
+  const isSyncWaiting = /^waiting for /.test(String(getAt(application, "status.operationState.message")));
+  return (isDeleted || isSyncWaiting) && !hasRefreshRequest(application);
 }
 
 function hasRefreshRequest({ metadata }: Manifest): boolean {
@@ -48,7 +51,7 @@ function hasRefreshRequest({ metadata }: Manifest): boolean {
 
 /** Whether a sync stands still until a person confirms it, or a sync window opens. */
 function awaitsPermission(application: Manifest): boolean {
-  return /Waiting for pruning confirmation|blocked by sync window/.test(
+  return /waiting for pruning confirmation|blocked by sync window/i.test(
     String(getAt(application, "status.operationState.message")),
   );
 }

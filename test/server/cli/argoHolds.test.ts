@@ -166,6 +166,10 @@ test.each<[Json, string]>([
     { startedAt: "2026-11-30T11:59:00Z", message: "Waiting for pruning confirmation of v1/ConfigMap/b" },
     "blocked waiting",
   ],
+  [
+    { startedAt: "2026-11-30T11:59:00Z", message: "waiting for pruning confirmation of /ConfigMap/b" },
+    "blocked waiting",
+  ],
   [{ startedAt: "2026-11-30T11:00:00Z" }, "blocked waiting"],
   [{ startedAt: "2026-11-30T11:00:00Z", phase: "Failed" }, syncs],
   [{ startedAt: "2026-11-30T11:00:00Z", operation: { retry: { refresh: true } } }, syncs],

@@ -83,7 +83,8 @@ export function findStuckSync(config: DeployerConfig, { steps, now }: UnitSteps)
   const state = valueAt(config.liveController, "status", "operationState");
   if (stringAt(state, "phase") !== "Running" || valueAt(state, "operation", "retry", "refresh") === true)
     return undefined;
-  const awaitsConfirmation = stringAt(state, "message")?.startsWith("Waiting for pruning confirmation") === true;
+  // Argo CD 3.2 capitalizes this message, and 3.6 does not.
+  const awaitsConfirmation = /^waiting for pruning confirmation/i.test(stringAt(state, "message") ?? "");
   const isOverdue = now - Date.parse(stringAt(state, "startedAt") ?? "") > maxUsualSyncMs;
   if (!(awaitsConfirmation || isOverdue) || !isSyncCertain(config, steps)) return undefined;
   const reason = `an earlier sync ${awaitsConfirmation ? "still waits for a confirmation to prune" : "has been running for over 30 minutes"}`;
