@@ -5,18 +5,25 @@
 
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 
-/** One command is repeated until its copies have this many characters, which only hundreds of findings reach. */
+/** One text is repeated until its copies have this many characters, which only hundreds of findings reach. */
 const maxRepeatedLength = 1_000_000;
+
+/** Counts one more copy of a text. If that copy is not to be printed, returns the place of the first one. */
+export type RepeatCounter<Place> = (text: string, place: Place) => Place | undefined;
+
+export function createRepeatCounter<Place>(): RepeatCounter<Place> {
+  const usesByText = new Map<string, { readonly firstPlace: Place; readonly count: number }>();
+  return (text, place) => {
+    const { firstPlace, count } = usesByText.get(text) ?? { firstPlace: place, count: 0 };
+    usesByText.set(text, { firstPlace, count: count + 1 });
+    return count * text.length > maxRepeatedLength ? firstPlace : undefined;
+  };
+}
 
 /** For each command that is not to be printed again, returns the index of its first occurrence. */
 export function findRepeatedCommands(
   commands: readonly (AdvisedCommand | undefined)[],
 ): readonly (number | undefined)[] {
-  const usesByLine = new Map<string, { readonly firstIndex: number; readonly count: number }>();
-  return commands.map((command, index) => {
-    if (command === undefined) return undefined;
-    const { firstIndex, count } = usesByLine.get(command.line) ?? { firstIndex: index, count: 0 };
-    usesByLine.set(command.line, { firstIndex, count: count + 1 });
-    return count * command.line.length > maxRepeatedLength ? firstIndex : undefined;
-  });
+  const countRepeat = createRepeatCounter<number>();
+  return commands.map((command, index) => command && countRepeat(command.line, index));
 }

@@ -3,8 +3,8 @@ import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 
-/** Checks a ConfigMap whose keys all conflict with one former manager. */
-async function listFindings(keyCount: number): Promise<JsonReport["findings"]> {
+/** Runs a command on a ConfigMap whose keys all conflict with one former manager. */
+async function printReport(command: "check" | "resolve", keyCount: number): Promise<string> {
   const keys = Array.from({ length: keyCount }, (_, index) => `key${index}`);
   const print = (value: string, metadata: object): string =>
     JSON.stringify({
@@ -19,10 +19,14 @@ async function listFindings(keyCount: number): Promise<JsonReport["findings"]> {
     "app.json": print("new", {}),
     "live.json": print("old", { managedFields, resourceVersion: "1", uid: "u" }),
   });
-  const { stdout } = await cli("check -f app.json --live live.json --server-side --field-manager ci -o json", {
+  const { stdout } = await cli(`${command} -f app.json --live live.json --server-side --field-manager ci -o json`, {
     cwd: root,
   });
-  return JSON.parse(stdout).findings;
+  return stdout;
+}
+
+async function listFindings(keyCount: number): Promise<JsonReport["findings"]> {
+  return JSON.parse(await printReport("check", keyCount)).findings;
 }
 
 test("each of a few findings has its command", async () => {
@@ -34,4 +38,18 @@ test("hundreds of findings point to the first copy of their one patch", async ()
   const copies = findings.filter(({ command }) => command !== undefined);
   expect(JSON.stringify(findings).length).toBeLessThan(3_000_000);
   expect(new Set(findings.slice(copies.length).map(({ sameCommandAs }) => sameCommandAs))).toEqual(new Set([0]));
+});
+
+test("each of a few fields of resolve has its command and consequences", async () => {
+  expect(await printReport("resolve", 3)).not.toMatch(/commandAt|consequencesAt/);
+});
+
+test("many fields of resolve point to the first copy of their patch and their consequences", async () => {
+  const text = await printReport("resolve", 200);
+  const report = JSON.parse(text);
+  const follow = (path: readonly (string | number)[]): unknown => path.reduce((value, key) => value[key], report);
+  const [takeOver] = report.fields.at(-1).resolutions;
+  expect(text.length).toBeLessThan(5_000_000);
+  expect(follow(takeOver.steps[0].commandAt)).toMatch(/^kubectl patch/);
+  expect(follow(takeOver.consequencesAt)).toHaveLength(200);
 });
