@@ -8,6 +8,7 @@ import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { hasSecretKindLine } from "../../../../shared/masking/maskSecret.ts";
+import type { Baseline } from "./baseline.ts";
 import { getChartFileText, isInChartFile } from "./chartFiles.ts";
 import { findCopiedLookups } from "./inspectedLookups.ts";
 import { describeFirstRun } from "./manifest.ts";
@@ -85,6 +86,7 @@ export async function resolveLookups(
   runHelm: (inputs: HelmInputs, changes: HelmRunChanges) => Promise<HelmResult>,
   previous: LookupResolution | undefined,
   readLastManifest: () => Promise<string | undefined>,
+  baseline?: Baseline,
 ): Promise<ResolvedLookups | undefined> {
   const calls = inputs.release.operation === "template" ? [] : listAnswerableCalls(inputs);
   if (calls.length === 0 || calls.length > maxCalls) return undefined;
@@ -95,7 +97,10 @@ export async function resolveLookups(
     if (isCurrent.every(Boolean)) return { resolution: previous, inputs: { ...inputs, lookups: previous.lookups } };
   }
   const lastManifest = calls.some(({ isForSecret }) => isForSecret) ? await readLastManifest() : undefined;
-  const answers = await answerOwnSecrets(lastManifest ?? "", read, calls, inputs);
+  const answers = [
+    ...(await answerOwnSecrets(lastManifest ?? "", read, calls, inputs)),
+    ...(await answerEarlierRequests(baseline?.lookupAnswers ?? [], read)),
+  ];
   const resolveWith = (lookups: AnsweredLookups): ResolvedLookups => ({
     resolution: { answers, lookups },
     inputs: { ...inputs, lookups },
@@ -119,6 +124,9 @@ export async function resolveLookups(
     if (encodedKey !== undefined) {
       const key = Buffer.from(encodedKey, "base64").toString();
       answers.push(assignAnswer(await readAnswer(key, read), Number(callIndex), calls, inputs));
+    } else if (isFirstRun && baseline !== undefined && result.stderr.includes("execution error at (")) {
+      // The chart accepts the real files and rejects the edit, so the calls after its check do not matter.
+      return { ...resolved, firstResult: result };
     } else if (isFirstRun && result.notRunReason === undefined) hasFailed = true;
     else return resolveWith(rewriteCalls(inputs, calls, answers, "reached"));
   }
@@ -141,6 +149,19 @@ async function answerOwnSecrets(
   return answers
     .map((answer) => ({ ...answer, callIndexes: listSharingCalls(answer, calls, inputs) }))
     .filter(({ code, callIndexes }) => code !== undefined && callIndexes.length > 0);
+}
+
+/**
+ * Reads again what the chart asked for before an edit, which saves a run of Helm for each request. Only plain objects
+ * are taken over: a Secret or a failed request has effects even if no call asks for it any more.
+ */
+async function answerEarlierRequests(earlier: readonly LookupAnswer[], read: LookupReader): Promise<LookupAnswer[]> {
+  const answers = await Promise.all(
+    earlier
+      .filter(({ key }) => stringsAt(parseJson(key).value)[1] !== "Secret")
+      .map(async ({ key, callIndexes }) => ({ ...(await readAnswer(key, read)), callIndexes })),
+  );
+  return answers.filter(({ code }) => code !== undefined && code !== unservedApiCode);
 }
 
 /** Decides which calls get the answer to one call's request. */

@@ -10,6 +10,7 @@ import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import type { FileRange, IdleHook, Rendering, RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
+import { type Baseline, rulesOutRandomValues } from "./baseline.ts";
 import { hasUnresolvedValues, judgeHelmFailure, unansweredLookupMessage } from "./certainFailures.ts";
 import {
   type Chart,
@@ -26,7 +27,7 @@ import { outlineIdleHooks } from "./hookOutlines.ts";
 import { selectHooks } from "./hooks.ts";
 import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner, TemplateEdits } from "./model.ts";
-import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
+import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers, usesRandomValues } from "./probe.ts";
 import { listRereadScalars } from "./rereadScalars.ts";
 import { reportSchemaReferences } from "./schemaReferences.ts";
 import type { SecretChecksum } from "./secretChecksums.ts";
@@ -72,6 +73,7 @@ export async function renderManifest(
   inputs: HelmInputs,
   runHelm: HelmRunner,
   firstResult?: HelmResult,
+  baseline?: Baseline,
 ): Promise<ReleaseManifest> {
   const candidateInputs = findUnknownInputs(inputs);
   const rendering = renderOutput(inputs, candidateInputs, runHelm, firstResult).then((result) => {
@@ -88,13 +90,17 @@ export async function renderManifest(
       ...parseHelmOutput(output),
     };
   });
+  // Further runs would fail like the first, so they wait for the edits that its retries find.
+  if (firstResult !== undefined && "stderr" in firstResult) await rendering;
   const objectsPromise = rendering.then(({ objects }) => objects);
   const [{ objects, unparsableTemplates, printedHooks, ...renderedOutput }, { probe, standInFields }] =
     await Promise.all([
       rendering,
       runAlongsideFirstHelmRun(inputs, rendering, runHelm, async (run) => {
         const standInFields = await findStandInFields(inputs, run, objectsPromise);
-        const mayBeRandom = standInFields?.some(({ unexplained }) => unexplained.length > 0) ?? true;
+        const mayBeRandom =
+          standInFields?.some(({ unexplained }) => unexplained.length > 0) ??
+          !(baseline && usesRandomValues(inputs) && rulesOutRandomValues(baseline, (await rendering).output, inputs));
         const probe = await runHelmWithMarkers(inputs, candidateInputs, run, objectsPromise, mayBeRandom);
         return { probe, standInFields };
       }),

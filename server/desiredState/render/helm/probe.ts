@@ -287,7 +287,7 @@ const mayTextBeRandom = (text: string | Buffer): boolean =>
   text.includes("{{") && randomCallPattern.test(text.toString());
 const mayFileBeRandom: (file: ChartFile) => boolean = memoize(({ content }) => mayTextBeRandom(content));
 
-function usesRandomValues(inputs: HelmInputs): boolean {
+export function usesRandomValues(inputs: HelmInputs): boolean {
   const hasRandomCall = (text: string): boolean => randomCallPattern.test(text);
   const isUsedInTemplates = [...inputs.templates.values()].some(
     (file) =>

@@ -11,6 +11,7 @@ import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
 import { toRenderProblem, withoutCertainty } from "../refusals.ts";
 import { flagValuesName, type RenderContext, type Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
+import { toBaseline } from "./baseline.ts";
 import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
 import { createChartReader, getChartFileText, isInChartFile } from "./chartFiles.ts";
@@ -83,13 +84,13 @@ export function createChartRenderer(): ChartRenderer {
     const resolved =
       readLookup &&
       (await caches.updateLookups((previous) =>
-        resolveLookups(offlineInputs, readLookup, runWith, previous, readLastManifest),
+        resolveLookups(offlineInputs, readLookup, runWith, previous, readLastManifest, caches.baseline),
       ));
     const inputs = resolved?.inputs ?? offlineInputs;
     const run: HelmRunner = (changes) => runWith(inputs, changes);
     const manifestPromise = caches
       .getManifest(inputs, async () => {
-        const manifest = await renderManifest(inputs, run, resolved?.firstResult);
+        const manifest = await renderManifest(inputs, run, resolved?.firstResult, caches.baseline);
         return markOverriddenValues(await markNullDependentFields(manifest, inputs, options), inputs, runWith);
       })
       .then((manifest) =>
@@ -111,6 +112,7 @@ export function createChartRenderer(): ChartRenderer {
           ? caches.getTracedObjects(inputs, traceObjects)
           : traceObjects();
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
+    caches.keepBaseline(toBaseline(manifest, resolved?.resolution));
     const { errors, possibleFailures, idleHooks, hookOutlines, duplicateKeys, crds = [] } = manifest;
     const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
     const oversizedRelease =

@@ -12,6 +12,7 @@ import { mapFieldSourcesAsWritten } from "../kustomize/sources.ts";
 import type { RenderedObject, Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
+import type { Baseline } from "./baseline.ts";
 import type { ChartFile } from "./chartFiles.ts";
 import type { LookupResolution, ResolvedLookups } from "./lookups.ts";
 import type { ReleaseManifest } from "./manifest.ts";
@@ -25,6 +26,10 @@ export interface ReleaseCaches {
   readonly getManifest: ResultCache<ReleaseManifest>;
   readonly getTracedObjects: ResultCache<readonly RenderedObject[]>;
   readonly getOversizedRelease: ResultCache<Rendering["oversizedRelease"]>;
+  /** Set for the trial of an edit, if the real files were rendered before. */
+  readonly baseline: Baseline | undefined;
+  /** Stores what a rendering has shown, unless it is a trial. */
+  keepBaseline(baseline: Baseline | undefined): void;
   /** Calls `resolve` with the last answers to `lookup`, and stores the new ones. */
   updateLookups(
     resolve: (previous: LookupResolution | undefined) => Promise<ResolvedLookups | undefined>,
@@ -39,6 +44,7 @@ export function createCacheSelector(): (offlineInputs: HelmInputs, options: Cach
   const selectRealCaches = createCaches();
   const selectTrialCaches = createCaches();
   const realDigestsByKey = new LRUCache<string, string>({ max: maxCachedReleases });
+  const baselinesByKey = new LRUCache<string, { readonly baseline: Baseline | undefined }>({ max: maxCachedReleases });
   return (offlineInputs, { env, isTrial }) => {
     const { release, chart, layers } = offlineInputs;
     // The Helm program is part of the key, because the editor's setting can change it at any time.
@@ -53,13 +59,21 @@ export function createCacheSelector(): (offlineInputs: HelmInputs, options: Cach
     if (!isTrial) realDigestsByKey.set(key, digest);
     // A search returns to edits that it has tried, so each version of a trial has an entry of its own.
     return realDigestsByKey.get(key) === digest
-      ? selectRealCaches(key, digest)
-      : selectTrialCaches(key + digest, digest);
+      ? {
+          ...selectRealCaches(key, digest),
+          baseline: undefined,
+          keepBaseline: (baseline) => baselinesByKey.set(key, { baseline }),
+        }
+      : {
+          ...selectTrialCaches(key + digest, digest),
+          baseline: baselinesByKey.get(key)?.baseline,
+          keepBaseline: () => undefined,
+        };
   };
 }
 
 /** Creates caches that hold the latest results for each key. */
-function createCaches(): (key: string, offlineDigest: string) => ReleaseCaches {
+function createCaches(): (key: string, offlineDigest: string) => Omit<ReleaseCaches, "baseline" | "keepBaseline"> {
   const manifests = createLatestResultCache<ReleaseManifest>(maxCachedReleases);
   const tracedObjects = createLatestResultCache<readonly RenderedObject[]>(maxCachedReleases);
   const oversizedReleases = createLatestResultCache<Rendering["oversizedRelease"]>(maxCachedReleases);
