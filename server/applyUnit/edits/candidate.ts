@@ -32,6 +32,11 @@ export interface Candidate {
   readonly isGuess?: boolean;
   /** An edited file that other units also use, but whose edit does not change what those units render. */
   readonly neutralFile?: string | undefined;
+  /**
+   * Called if the edit has reached its goal, or the chart's own check has rejected it. The strategy then need not
+   * propose other spellings of the same edit.
+   */
+  readonly onSettled?: (() => void) | undefined;
 }
 
 /** A candidate that stops a unit from sending a field. */

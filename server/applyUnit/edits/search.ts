@@ -46,6 +46,7 @@ export async function searchEdit<Tried extends Candidate>(
     if (attempt === undefined) continue;
     const { edited } = attempt;
     if (refusal === missedGoal) misses.push(edited.rendering);
+    if (refusal !== missedGoal || edited.rendering.refusal?.failure?.detail !== undefined) candidate.onSettled?.();
     const changesMore = hasHazard(effects, "otherFields");
     if (refusal === undefined) {
       const edit = { ...candidate, effects, textsBefore: goal.unit.rendering.files, edited };

@@ -3,7 +3,7 @@
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { type ImageReference, parseImageReference } from "../../../../shared/manifest/imageReference.ts";
 import { deriveValue, type KnownValues } from "./knownValues.ts";
-import type { Guess, ValueKeys } from "./valueSlots.ts";
+import type { Guess, Spellings, ValueKeys } from "./valueSlots.ts";
 
 /** The values of one image: the entries of a map such as `controller.image`. */
 interface ImageSection {
@@ -29,16 +29,18 @@ export function listImageGuesses(
   keys: ValueKeys,
   rendered: string,
   wanted: string,
-): readonly Guess[] {
+): readonly Spellings[] {
   const section = { keys, known };
   const before = parseImageReference(rendered);
   const after = parseImageReference(wanted);
   const nameGuesses = before.name === after.name ? [[]] : listNameGuesses(section, before.name, after.name);
-  return listVersionGuesses(section, before, after).flatMap((versionWrites) =>
+  const guessesPerVersion = listVersionGuesses(section, before, after).map((versionWrites) =>
     nameGuesses.map((nameWrites) =>
       [...nameWrites, ...versionWrites].filter((write) => (known.get(write.keys) ?? "") !== write.value),
     ),
   );
+  // A digest has other effects in the tag than in a value of its own, since labels repeat the tag.
+  return after.digest ? guessesPerVersion : [guessesPerVersion.flat()];
 }
 
 /** Lists those of the keys that the section has for a scalar. */
@@ -75,7 +77,10 @@ function listNameGuesses(section: ImageSection, rendered: string, wanted: string
       prefix !== undefined && wanted.startsWith(prefix)
         ? [[{ keys: repository, value: wanted.slice(prefix.length) }]]
         : [];
-    const hasRegistry = registry !== undefined && Boolean(known.get(registry));
+    // The section may inherit its registry, which the template then prints before any repository.
+    const hasRegistry =
+      (registry !== undefined && Boolean(known.get(registry))) ||
+      (prefix === undefined ? startsWithKnownRegistry(known, rendered) : prefix !== "");
     return {
       samePrefix,
       own: hasRegistry ? [...splitInto(registry), whole] : [whole, ...splitInto(registry)],
@@ -88,6 +93,12 @@ function listNameGuesses(section: ImageSection, rendered: string, wanted: string
     ...guesses.flatMap(({ own }) => own),
     ...guesses.flatMap(({ shared }) => shared),
   ];
+}
+
+function startsWithKnownRegistry(known: KnownValues, name: string): boolean {
+  const isRegistryOfName = (key: string, value: Value): boolean =>
+    registryKeys.includes(key) && typeof value === "string" && name.startsWith(`${value}/`);
+  return known.listKeys(isRegistryOfName).length > 0;
 }
 
 function listVersionGuesses(section: ImageSection, before: ImageReference, after: ImageReference): readonly Guess[] {

@@ -27,6 +27,9 @@ export interface ValueWrite {
 /** One candidate edit: a set of writes to chart values that are tried together. */
 export type Guess = readonly ValueWrite[];
 
+/** Guesses that differ only in how they spell one edit. Once one of them works, the others would do the same. */
+export type Spellings = readonly Guess[];
+
 /** A chart value that may reach the field. */
 export interface ValueSlot {
   readonly keys: ValueKeys;
@@ -34,7 +37,7 @@ export interface ValueSlot {
   readonly sample: ValueWrite;
   /** Where the marker must arrive in the object. */
   readonly path: FieldPath;
-  readonly guesses: readonly Guess[];
+  readonly guesses: readonly Spellings[];
 }
 
 export interface ChartObject {
