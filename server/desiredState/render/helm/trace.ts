@@ -83,7 +83,10 @@ export async function traceFieldSources(
     ),
   );
 
-  const flagSentinels = createFlagSentinels(release.flags);
+  // Only a finding names the flag that fills its field, and only if the user passes that flag and no deployer does.
+  const flagSentinels = createFlagSentinels(release.deployer === undefined ? release.flags : []).filter(
+    ({ assignment }) => tracedText?.includes(String(assignment.value)) ?? true,
+  );
   const flagTraceRun = runHelmWithSentinels<FlagSentinel>(
     (rejected) => {
       const extraFlags = flagSentinels.filter((sentinel) => !rejected.has(sentinel)).map(({ word }) => word);
