@@ -127,7 +127,11 @@ export function collectTexts(values: readonly Value[], texts: Set<string> = new 
   for (const value of values) {
     if (typeof value === "string") texts.add(value);
     else if (isList(value)) collectTexts(value, texts);
-    else if (isMap(value)) collectTexts([...value].flat(), texts);
+    else if (isMap(value))
+      value.forEach((child, key) => {
+        texts.add(key);
+        collectTexts([child], texts);
+      });
   }
   return texts;
 }

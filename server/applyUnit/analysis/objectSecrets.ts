@@ -1,11 +1,24 @@
 /** Collects what `applyUnit/masking` needs to know of an object once its snapshot is gone. */
 
-import type { Value } from "../../../shared/fieldpath/value.ts";
-import { collectFormerSecrets, collectSecrets, markAsStored } from "../../../shared/masking/hiddenValues.ts";
+import { isMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
+import {
+  collectFormerSecrets,
+  collectSecrets,
+  markAsStored,
+  type Secrets,
+} from "../../../shared/masking/hiddenValues.ts";
 import { getReleasedManifest } from "../../../shared/ownership/model/releaseState.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { ObjectSecrets } from "../types/plannedObject.ts";
+
+const collectSecretsOfMap = memoize((object: ValueMap) => collectSecrets(object));
+
+/** An object is analyzed again whenever an answer of the cluster arrives, and a CRD has thousands of texts to search. */
+function collectSecretsOnce(object: Value | undefined): Secrets {
+  return isMap(object) ? collectSecretsOfMap(object) : collectSecrets(object);
+}
 
 export function collectObjectSecrets(snapshot: Snapshot, keepsVersions: boolean): ObjectSecrets {
   const { document, object, live, formerHook, kind, renderFacts = {}, release } = snapshot;
@@ -18,19 +31,19 @@ export function collectObjectSecrets(snapshot: Snapshot, keepsVersions: boolean)
   ].filter((value) => value !== undefined);
   const { chartSecrets = [], hasStoredValues } = renderFacts;
   const releasedSecrets = markAsStored([
-    ...collectSecrets(getReleasedManifest(snapshot)),
+    ...collectSecretsOnce(getReleasedManifest(snapshot)),
     ...((release !== undefined && "secrets" in release && release.secrets) || []),
   ]);
   const liveSecrets = [
     ...releasedSecrets,
     ...stored.flatMap((value) => [
-      ...collectSecrets(value),
+      ...collectSecretsOnce(value),
       ...collectFormerSecrets(value, written, chartSecrets, hashWithProcessKey),
     ]),
   ];
   return {
     written: [
-      ...collectSecrets(written),
+      ...collectSecretsOnce(written),
       ...chartSecrets,
       // A simulated cluster holds only what Git has, and a chart that gets the stored values knows them.
       ...(isSimulated(live) ? liveSecrets : hasStoredValues ? releasedSecrets : []),
