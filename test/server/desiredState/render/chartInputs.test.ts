@@ -13,7 +13,10 @@ import { helmText, pathWithHelm } from "../../../support/helm.ts";
 
 const metadata = "apiVersion: v2\nname: shop\nversion: 1.0.0\n";
 
-function createChart(files: Readonly<Record<string, string>> = {}): {
+function createChart(
+  files: Readonly<Record<string, string>> = {},
+  flags: readonly string[] = [],
+): {
   root: string;
   countRuns(): number;
   render(options?: Partial<ChartOptions>): Promise<Rendering>;
@@ -31,7 +34,7 @@ function createChart(files: Readonly<Record<string, string>> = {}): {
     ),
   };
   const renderer = createChartRenderer();
-  const release = { chart: root, values: [], flags: [], name: "shop", namespace: "shop" };
+  const release = { chart: root, values: [], flags, name: "shop", namespace: "shop" };
   return {
     root,
     countRuns: () => readFileSync(log).length,
@@ -59,6 +62,17 @@ test("a trial shares the real rendering if Helm gets the same files, and never d
   expect(stringAt((await render()).objects[0]?.value, "data", "dns")).toBe("Default");
   await tryEdit("values.yaml");
   expect(countRuns()).toBe(2);
+});
+
+test("a flag costs a traced run only if its value is in the text to trace", async () => {
+  const { render, countRuns } = createChart({}, ["--set=owner=books"]);
+  const countTracedRuns = async (tracedText: string): Promise<number> => {
+    const before = countRuns();
+    await render({ trace: "fields", tracedText });
+    return countRuns() - before;
+  };
+  await render();
+  expect(await countTracedRuns("books")).toBe((await countTracedRuns("films")) + 1);
 });
 
 test("a file that changes on disk is rendered again", async () => {
