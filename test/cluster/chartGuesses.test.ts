@@ -1,6 +1,6 @@
 /**
- * Each kind of guess at a chart's values has a chart here in which no other kind finds that edit. A case is named after
- * the function that makes the guess.
+ * Each kind of guess at a chart's values has a chart here, named after the function that makes the guess. A case fails
+ * without its function, except that of `guessDifferingEntries`, whose edit is also found in another way.
  *
  * @module-tag nightly
  */
@@ -46,11 +46,12 @@ test.each([
   },
   {
     guess: "guessTracedItems",
-    chart: createChart("verbosity: 2\nworkers: 2\n", {
-      container: printArguments("--v={{ .Values.verbosity }}", "--threads={{ .Values.workers }}"),
+    chart: createChart("grace: 30\n", {
+      container:
+        "      tolerations:\n        - key: busy\n          operator: Exists\n          effect: NoExecute\n          tolerationSeconds: {{ add1 .Values.grace }}",
     }),
-    edit: patchContainer("replace", "/args", ["--v=5", "--threads=7"]),
-    values: "verbosity: 5\nworkers: 7\n",
+    edit: 'patch deploy/web --type=json -p [{"op":"replace","path":"/spec/template/spec/tolerations/0/tolerationSeconds","value":61}]',
+    values: "grace: 60\n",
   },
   {
     guess: "guessCloserNamesake",
@@ -64,10 +65,12 @@ test.each([
   },
   {
     guess: "guessDifferingEntries",
-    chart: createChart("team: none\n", { container: "          livenessProbe: {{ toJson .Values.health }}" }),
-    given: "health:\n  httpGet:\n    path: /up\n    port: 80\n",
-    edit: patchContainer("replace", "/livenessProbe", { tcpSocket: { port: 81 } }),
-    values: "health:\n  tcpSocket:\n    port: 81\n",
+    chart: createChart("health:\n  timeoutSeconds: 3\n", {
+      container: "          livenessProbe: {{ toJson .Values.health }}",
+    }),
+    given: "health:\n  periodSeconds: 7\n  httpGet:\n    path: /up\n    port: 80\n",
+    edit: patchContainer("replace", "/livenessProbe", { timeoutSeconds: 3, periodSeconds: 7, tcpSocket: { port: 81 } }),
+    values: "health:\n  periodSeconds: 7\n  tcpSocket:\n    port: 81\n",
   },
   {
     guess: "guessNulledDefaults",
@@ -89,10 +92,11 @@ test.each([
     guess: "guessEqualTexts",
     chart: {
       "values.yaml": "main: |\n  a=1\n  b=2\n",
-      "templates/settings.yaml": printSettings("    {{- tpl .Values.main . | trim | nindent 4 }}"),
+      "templates/_helpers.tpl": '{{ define "text" }}{{ tpl .Values.main . | trim }}{{ end }}',
+      "templates/settings.yaml": printSettings('    {{- include "text" . | nindent 4 }}'),
     },
-    edit: patchSettings("a=1\nb=2\nc=3\n"),
-    values: "main: |\n  a=1\n  b=2\n  c=3\n",
+    edit: patchSettings("[first]\nx=7\n[second]\ny=8\n"),
+    values: "main: |\n  [first]\n  x=7\n  [second]\n  y=8\n",
   },
   {
     guess: "guessWritesIntoText",

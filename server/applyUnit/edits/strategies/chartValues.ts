@@ -70,7 +70,7 @@ async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<Can
   }
 }
 
-/** In order of likelihood. Each kind of guess has a case in `test/cluster/chartGuesses.test.ts` that fails without it. */
+/** In order of likelihood. Each kind of guess has a case in `test/cluster/chartGuesses.test.ts`. */
 async function* listGuesses(field: KnownField): AsyncGenerator<Spellings> {
   yield* listTracedGuesses(field);
   for (const writes of [...guessFilledLists(field), ...guessEqualTexts(field)]) yield [writes];

@@ -86,7 +86,7 @@ function guessCloserNamesake(
   return namesake === undefined ? [] : [[listDifferingValues(rendered, wanted, namesake)]];
 }
 
-/** The list or map is a copy of the traced value. */
+/** The list or map is a copy of the traced value. This writes no null, which a deployer's values may lose. */
 function guessDifferingEntries(_: KnownField, { valueKeys, rendered, wanted }: TracedPart): readonly Spellings[] {
   return [[listDifferingValues(rendered, wanted, valueKeys)]];
 }

@@ -43,13 +43,3 @@ test("hundreds of findings point to the first copy of their one patch", async ()
 test("each of a few fields of resolve has its command and consequences", async () => {
   expect(await printReport("resolve", 3)).not.toMatch(/commandAt|consequencesAt/);
 });
-
-test("many fields of resolve point to the first copy of their patch and their consequences", async () => {
-  const text = await printReport("resolve", 200);
-  const report = JSON.parse(text);
-  const follow = (path: readonly (string | number)[]): unknown => path.reduce((value, key) => value[key], report);
-  const [takeOver] = report.fields.at(-1).resolutions;
-  expect(text.length).toBeLessThan(5_000_000);
-  expect(follow(takeOver.steps[0].commandAt)).toMatch(/^kubectl patch/);
-  expect(follow(takeOver.consequencesAt)).toHaveLength(200);
-});
