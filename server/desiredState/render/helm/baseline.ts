@@ -7,14 +7,17 @@ import type { LookupResolution } from "./lookups.ts";
 import type { ReleaseManifest } from "./manifest.ts";
 import type { HelmInputs } from "./model.ts";
 
-export interface Baseline {
+export interface RenderingBaseline {
   readonly output: string;
   readonly hasUnknownFields: boolean;
   readonly lookupAnswers: LookupResolution["answers"];
 }
 
 /** Undefined if Helm rendered the chart only with some of its checks disabled. */
-export function toBaseline(manifest: ReleaseManifest, resolution: LookupResolution | undefined): Baseline | undefined {
+export function toBaseline(
+  manifest: ReleaseManifest,
+  resolution: LookupResolution | undefined,
+): RenderingBaseline | undefined {
   if (manifest.edits.length + manifest.errors.length > 0) return undefined;
   return {
     output: manifest.output,
@@ -27,7 +30,11 @@ export function toBaseline(manifest: ReleaseManifest, resolution: LookupResoluti
  * Whether the baseline can stand in for the second run that shows random values. A line that both runs print is not
  * random, and neither is a line whose words all come from the lines that it replaces or from the user's values.
  */
-export function rulesOutRandomValues(baseline: Baseline, output: string, { layers, release }: HelmInputs): boolean {
+export function rulesOutRandomValues(
+  baseline: RenderingBaseline,
+  output: string,
+  { layers, release }: HelmInputs,
+): boolean {
   if (baseline.hasUnknownFields) return false;
   const linesBefore = new Set(baseline.output.split("\n"));
   const linesAfter = new Set(output.split("\n"));

@@ -8,7 +8,7 @@ import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { hasSecretKindLine } from "../../../../shared/masking/maskSecret.ts";
-import type { Baseline } from "./baseline.ts";
+import type { RenderingBaseline } from "./baseline.ts";
 import { getChartFileText, isInChartFile } from "./chartFiles.ts";
 import { findCopiedLookups } from "./inspectedLookups.ts";
 import { describeFirstRun } from "./manifest.ts";
@@ -86,7 +86,7 @@ export async function resolveLookups(
   runHelm: (inputs: HelmInputs, changes: HelmRunChanges) => Promise<HelmResult>,
   previous: LookupResolution | undefined,
   readLastManifest: () => Promise<string | undefined>,
-  baseline?: Baseline,
+  baseline?: RenderingBaseline,
 ): Promise<ResolvedLookups | undefined> {
   const calls = inputs.release.operation === "template" ? [] : listAnswerableCalls(inputs);
   if (calls.length === 0 || calls.length > maxCalls) return undefined;

@@ -10,7 +10,7 @@ import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import type { FileRange, IdleHook, Rendering, RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
-import { type Baseline, rulesOutRandomValues } from "./baseline.ts";
+import { type RenderingBaseline, rulesOutRandomValues } from "./baseline.ts";
 import { hasUnresolvedValues, judgeHelmFailure, unansweredLookupMessage } from "./certainFailures.ts";
 import {
   type Chart,
@@ -73,7 +73,7 @@ export async function renderManifest(
   inputs: HelmInputs,
   runHelm: HelmRunner,
   firstResult?: HelmResult,
-  baseline?: Baseline,
+  baseline?: RenderingBaseline,
 ): Promise<ReleaseManifest> {
   const candidateInputs = findUnknownInputs(inputs);
   const rendering = renderOutput(inputs, candidateInputs, runHelm, firstResult).then((result) => {

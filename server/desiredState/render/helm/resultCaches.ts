@@ -12,7 +12,7 @@ import { mapFieldSourcesAsWritten } from "../kustomize/sources.ts";
 import type { RenderedObject, Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
-import type { Baseline } from "./baseline.ts";
+import type { RenderingBaseline } from "./baseline.ts";
 import type { ChartFile } from "./chartFiles.ts";
 import type { LookupResolution, ResolvedLookups } from "./lookups.ts";
 import type { ReleaseManifest } from "./manifest.ts";
@@ -27,9 +27,9 @@ export interface ReleaseCaches {
   readonly getTracedObjects: ResultCache<readonly RenderedObject[]>;
   readonly getOversizedRelease: ResultCache<Rendering["oversizedRelease"]>;
   /** Set for the trial of an edit, if the real files were rendered before. */
-  readonly baseline: Baseline | undefined;
+  readonly baseline: RenderingBaseline | undefined;
   /** Stores what a rendering has shown, unless it is a trial. */
-  keepBaseline(baseline: Baseline | undefined): void;
+  keepBaseline(baseline: RenderingBaseline | undefined): void;
   /** Calls `resolve` with the last answers to `lookup`, and stores the new ones. */
   updateLookups(
     resolve: (previous: LookupResolution | undefined) => Promise<ResolvedLookups | undefined>,
@@ -44,7 +44,9 @@ export function createCacheSelector(): (offlineInputs: HelmInputs, options: Cach
   const selectRealCaches = createCaches();
   const selectTrialCaches = createCaches();
   const realDigestsByKey = new LRUCache<string, string>({ max: maxCachedReleases });
-  const baselinesByKey = new LRUCache<string, { readonly baseline: Baseline | undefined }>({ max: maxCachedReleases });
+  const baselinesByKey = new LRUCache<string, { readonly baseline: RenderingBaseline | undefined }>({
+    max: maxCachedReleases,
+  });
   return (offlineInputs, { env, isTrial }) => {
     const { release, chart, layers } = offlineInputs;
     // The Helm program is part of the key, because the editor's setting can change it at any time.
