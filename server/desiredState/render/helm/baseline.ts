@@ -3,27 +3,12 @@
  * not spend runs of Helm to find the same again.
  */
 
-import type { LookupResolution } from "./lookups.ts";
-import type { ReleaseManifest } from "./manifest.ts";
 import type { HelmInputs } from "./model.ts";
 
 export interface RenderingBaseline {
   readonly output: string;
   readonly hasUnknownFields: boolean;
-  readonly lookupAnswers: LookupResolution["answers"];
-}
-
-/** Undefined if Helm rendered the chart only with some of its checks disabled. */
-export function toBaseline(
-  manifest: ReleaseManifest,
-  resolution: LookupResolution | undefined,
-): RenderingBaseline | undefined {
-  if (manifest.edits.length + manifest.errors.length > 0) return undefined;
-  return {
-    output: manifest.output,
-    hasUnknownFields: manifest.objects.some(({ unknownInputs }) => unknownInputs !== undefined),
-    lookupAnswers: resolution?.answers ?? [],
-  };
+  readonly lookupAnswers: readonly { readonly key: string; readonly callIndexes: readonly number[] }[];
 }
 
 /**

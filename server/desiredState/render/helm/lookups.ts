@@ -155,7 +155,10 @@ async function answerOwnSecrets(
  * Reads again what the chart asked for before an edit, which saves a run of Helm for each request. Only plain objects
  * are taken over: a Secret or a failed request has effects even if no call asks for it any more.
  */
-async function answerEarlierRequests(earlier: readonly LookupAnswer[], read: LookupReader): Promise<LookupAnswer[]> {
+async function answerEarlierRequests(
+  earlier: RenderingBaseline["lookupAnswers"],
+  read: LookupReader,
+): Promise<LookupAnswer[]> {
   const answers = await Promise.all(
     earlier
       .filter(({ key }) => stringsAt(parseJson(key).value)[1] !== "Secret")

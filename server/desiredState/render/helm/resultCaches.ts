@@ -123,3 +123,16 @@ function hashHelmInputs({ release, chart, layers, capabilities }: HelmInputs): s
   for (const { name, content } of layers) if (!name.startsWith("chart/")) hash.update(`${content}\0`);
   return hash.digest("base64");
 }
+
+/** Undefined if Helm rendered the chart only with some of its checks disabled. */
+export function toBaseline(
+  manifest: ReleaseManifest,
+  resolution: LookupResolution | undefined,
+): RenderingBaseline | undefined {
+  if (manifest.edits.length + manifest.errors.length > 0) return undefined;
+  return {
+    output: manifest.output,
+    hasUnknownFields: manifest.objects.some(({ unknownInputs }) => unknownInputs !== undefined),
+    lookupAnswers: resolution?.answers ?? [],
+  };
+}
