@@ -9,7 +9,7 @@ import { findFieldSource } from "../../../desiredState/render/public.ts";
 import { type KnownField, listNamedPaths } from "./chartField.ts";
 import { listImageGuesses, listTagKeys } from "./imageValues.ts";
 import { listItemWrites, subtractItems, toMapEntry } from "./listValues.ts";
-import { listDifferingValues, traceDifferences } from "./tracedValues.ts";
+import { listDifferingWrites, traceDifferences } from "./tracedValues.ts";
 import { type Guess, type Spellings, selectSlots, type ValueKeys, type ValueSlot } from "./valueSlots.ts";
 
 /** The words in the keys of the values that set a field, where charts use others than the field's name. */
@@ -134,14 +134,14 @@ function listShapes(
   // chart's own labels, checksums and files are never copied, since they must follow the chart.
   const mayReplaceDefault =
     !hasChildren(current) && hasChildren(rendered) && /resources|probe|context|strategy|^args|^command/i.test(name);
-  const whole = mayReplaceDefault ? [listDifferingValues(undefined, wanted, keys)] : [];
+  const whole = mayReplaceDefault ? [listDifferingWrites(undefined, wanted, keys)] : [];
   if (isList(wanted)) {
     const guesses = listItemWrites(keys, current, isList(rendered) ? rendered : [], wanted);
     const replacesList = keys.at(-1) === name && (current === null || isList(current));
     return replacesList ? [[...guesses.slice(0, 1), ...whole]] : guesses.map((writes) => [writes]);
   }
   if (isMap(wanted))
-    return current === null || isMap(current) ? [[listDifferingValues(rendered, wanted, keys), ...whole]] : [];
+    return current === null || isMap(current) ? [[listDifferingWrites(rendered, wanted, keys), ...whole]] : [];
   const fits = current === null || current === "" || typeof current === typeof wanted;
   return fits && name !== "value" ? [[[{ keys, value: wanted }]]] : [];
 }

@@ -83,18 +83,18 @@ function guessCloserNamesake(
 ): readonly Spellings[] {
   if (!/^(?:labels|annotations)$/.test(String(keys.at(-1))) || !onlyAddsEntries(rendered, wanted)) return [];
   const [namesake] = known.listCloserNamesakes(valueKeys);
-  return namesake === undefined ? [] : [[listDifferingValues(rendered, wanted, namesake)]];
+  return namesake === undefined ? [] : [[listDifferingWrites(rendered, wanted, namesake)]];
 }
 
 /** The list or map is a copy of the traced value. This writes no null, which a deployer's values may lose. */
 function guessDifferingEntries(_: KnownField, { valueKeys, rendered, wanted }: TracedPart): readonly Spellings[] {
-  return [[listDifferingValues(rendered, wanted, valueKeys)]];
+  return [[listDifferingWrites(rendered, wanted, valueKeys)]];
 }
 
 /** An entry that must go is a default of the chart, which only a null removes. */
 function guessNulledDefaults(_: KnownField, { valueKeys, rendered, wanted }: TracedPart): readonly Spellings[] {
   return [
-    [listDifferingValues(rendered, wanted, valueKeys).map((write) => ({ ...write, value: write.value ?? null }))],
+    [listDifferingWrites(rendered, wanted, valueKeys).map((write) => ({ ...write, value: write.value ?? null }))],
   ];
 }
 
@@ -155,10 +155,10 @@ function inferMapKeys({ value, sources }: RenderedObject, keys: KeyPath): ValueK
 }
 
 /** Lists the writes that turn `before` into `after`: key by key for maps, which Helm merges, and whole for lists. */
-export function listDifferingValues(before: Value | undefined, after: Value | undefined, keys: ValueKeys): Guess {
+export function listDifferingWrites(before: Value | undefined, after: Value | undefined, keys: ValueKeys): Guess {
   if (before !== undefined && after !== undefined && equalValues(before, after)) return [];
   if (!isMap(after) || after.size === 0) return [{ keys, value: after ?? (isList(before) ? [] : undefined) }];
   return [...new Set([...asMap(before).keys(), ...after.keys()])].flatMap((key) =>
-    listDifferingValues(asMap(before).get(key), after.get(key), [...keys, key]),
+    listDifferingWrites(asMap(before).get(key), after.get(key), [...keys, key]),
   );
 }
