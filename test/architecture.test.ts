@@ -13,7 +13,7 @@ const foundation = [
 const belowFrontEnds = [
   "shared/",
   "node:",
-  ...["io", "checks", "desiredState", "applyUnit", "changeSet"].map((group) => `server/${group}/`),
+  ...["io", "checks", "desiredState", "applyPlan", "changeSet"].map((group) => `server/${group}/`),
 ];
 
 /** The folders of `shared/ownership`, from the bottom. Each may import those before it. */
@@ -72,8 +72,8 @@ const mayImport: Record<string, readonly string[]> = {
   "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/"],
   ...Object.fromEntries(checksLayers.map((layer, index) => [layer, [...belowChecks, ...checksLayers.slice(0, index)]])),
   "server/desiredState/": [...foundation, "server/checks/"],
-  "server/applyUnit/": [...foundation, "server/checks/", "server/desiredState/"],
-  "server/changeSet/": [...foundation, "server/checks/", "server/desiredState/", "server/applyUnit/"],
+  "server/applyPlan/": [...foundation, "server/checks/", "server/desiredState/"],
+  "server/changeSet/": [...foundation, "server/checks/", "server/desiredState/", "server/applyPlan/"],
   "server/editor/": [...belowFrontEnds, "vscode-languageserver", "vscode-languageserver-textdocument", "unbash"],
   "server/cli/": [...belowFrontEnds, "@clack/core", "diff"],
   "client/": [
@@ -192,7 +192,7 @@ test("only the table of managers tests how a manager's name is spelled", () => {
     /\bmanager (?:===|!==) "\w|\bmanager\.(?:startsWith|endsWith|includes|match)\(|\/\S*[a-z]{4}\S*\/i?\.test\((?:\w+\.)?manager\)/;
   // These compare with the name that a setting or a deployer's policy gives.
   const allowed = [
-    "server/applyUnit/openFiles/targets.ts",
+    "server/applyPlan/openFiles/targets.ts",
     "shared/ownership/owners/deployers.ts",
     "shared/ownership/owners/managers.ts",
   ];
@@ -227,12 +227,12 @@ test("only findBase reads commits and records to learn what was applied", () => 
 });
 
 test("only the judge approves edits, and no strategy asks it", () => {
-  const judge = "server/applyUnit/edits/judge";
+  const judge = "server/applyPlan/edits/judge";
   const listMatching = (pattern: RegExp): string[] =>
     sources.filter((file) => pattern.test(readFileSync(path.join(root, file), "utf8"))).sort();
   expect(listMatching(/\bas Approved\b/)).toEqual([`${judge}/approve.ts`]);
   expect(listMatching(/import \{[^}]*\bapprove\b/)).toEqual([`${judge}/objects.ts`, `${judge}/trial.ts`]);
-  const strategies = sources.filter((file) => file.startsWith("server/applyUnit/edits/strategies/"));
+  const strategies = sources.filter((file) => file.startsWith("server/applyPlan/edits/strategies/"));
   expect(strategies).not.toEqual([]);
   expect(strategies.flatMap(importsOf).filter((file) => file.startsWith(judge))).toEqual([]);
 });

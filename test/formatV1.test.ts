@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createConsent } from "../server/applyUnit/liveState/consent.ts";
+import { createConsent } from "../server/applyPlan/liveState/consent.ts";
 import { readKubeconfig } from "../server/io/cluster/config/kubeconfig.ts";
 import { collectConsentTerms } from "../server/io/cluster/transport/reach.ts";
 import { parsePathRules } from "../shared/manifest/pathRules.ts";

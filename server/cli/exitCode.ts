@@ -1,6 +1,6 @@
 /** The exit code of a command that planned its inputs. */
 
-import { type ApplyVerdict, getRunVerdict } from "../applyUnit/plan/public.ts";
+import { type ApplyVerdict, getRunVerdict } from "../applyPlan/plan/public.ts";
 import type { CheckOptions } from "./flags/arguments.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
 import { printLine } from "./terminal/printable.ts";

@@ -1,9 +1,9 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
 import type { ToolFlag } from "../../shared/deployCommand/command.ts";
-import type { Hidden } from "../applyUnit/masking/public.ts";
-import { getRunVerdict, listReasonsNotChecked, listSentObjects } from "../applyUnit/plan/public.ts";
-import type { ChangedFile, Plan } from "../applyUnit/types/public.ts";
+import type { Hidden } from "../applyPlan/masking/public.ts";
+import { getRunVerdict, listReasonsNotChecked, listSentObjects } from "../applyPlan/plan/public.ts";
+import type { ChangedFile, Plan } from "../applyPlan/types/public.ts";
 import type { ApplyUnit } from "../desiredState/deployers/public.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";

@@ -11,7 +11,7 @@
  * - A token is printed as "(hidden, 7 bytes)". `objectDiffs.ts` adds "changed" in a diff, and shortens ciphertext.
  *
  * A password outside a Secret is needed whole, to validate and to edit. `hiddenValues.ts` decides once for a plan which
- * of those are hidden, and `server/applyUnit/masking` applies that before any printer:
+ * of those are hidden, and `server/applyPlan/masking` applies that before any printer:
  * - `likelySecrets.ts` finds them by their names, and `secretSearch.ts` wherever else they, or a Secret's value, occur.
  * - `secretNames.ts` is the one judge of names. `chartSecrets.ts` adds a chart's values, and `formerSecrets.ts` what a
  *   field had before it got a secret.

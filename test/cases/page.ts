@@ -17,7 +17,7 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { FileFinding, FileFix } from "../../server/applyUnit/types/findings.ts";
+import type { FileFinding, FileFix } from "../../server/applyPlan/types/findings.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/io/cluster/ports.ts";
 import { findKindInCrds, parseCrds } from "../../server/io/files/index/customKinds.ts";

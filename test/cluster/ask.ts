@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import type { CodeAction, Diagnostic } from "vscode-languageserver/node";
-import type { FileFinding } from "../../server/applyUnit/types/findings.ts";
+import type { FileFinding } from "../../server/applyPlan/types/findings.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { onTestFinished } from "vitest";
-import type { FileFinding, FileFix } from "../../server/applyUnit/types/public.ts";
+import type { FileFinding, FileFix } from "../../server/applyPlan/types/public.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { buildUnitTree } from "../../server/editor/views/unitTree.ts";

@@ -6,7 +6,7 @@
  */
 import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import type { FileFinding } from "../../server/applyUnit/types/findings.ts";
+import type { FileFinding } from "../../server/applyPlan/types/findings.ts";
 import { findingsFor, fixedText } from "./ask.ts";
 import { applyNow, kubectlApply, playHistory, readLive } from "./play.ts";
 import { type EffectScenario, effects } from "./scenarios/effects.ts";

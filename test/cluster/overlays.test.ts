@@ -9,7 +9,7 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import type { FileFinding } from "../../server/applyUnit/types/findings.ts";
+import type { FileFinding } from "../../server/applyPlan/types/findings.ts";
 import { createCatalog } from "../../server/desiredState/catalog/catalog.ts";
 import { listKustomizationFiles } from "../../server/desiredState/catalog/renderings.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";

@@ -1,9 +1,9 @@
 /** Compares our plan of a commit with what the real tool did. */
 
-import { willUnitFail } from "../../server/applyUnit/plan/summary.ts";
-import { isDeferred, isUncertain } from "../../server/applyUnit/plan/timing.ts";
-import type { Plan } from "../../server/applyUnit/types/plan.ts";
-import type { PlannedObject } from "../../server/applyUnit/types/plannedObject.ts";
+import { willUnitFail } from "../../server/applyPlan/plan/summary.ts";
+import { isDeferred, isUncertain } from "../../server/applyPlan/plan/timing.ts";
+import type { Plan } from "../../server/applyPlan/types/plan.ts";
+import type { PlannedObject } from "../../server/applyPlan/types/plannedObject.ts";
 import { exitCodes } from "../../server/cli/model.ts";
 import { type ApplicationComparison, compareApplications } from "./compareApplications.ts";
 import { compareFields, hasChanged } from "./compareFields.ts";

@@ -2,9 +2,9 @@
  * Compares the verdict that we give each Argo CD Application, and each ApplicationSet, with what the controllers did.
  */
 
-import { listFindings, willUnitFail } from "../../server/applyUnit/plan/summary.ts";
-import type { PlanFinding } from "../../server/applyUnit/types/findings.ts";
-import type { Plan } from "../../server/applyUnit/types/plan.ts";
+import { listFindings, willUnitFail } from "../../server/applyPlan/plan/summary.ts";
+import type { PlanFinding } from "../../server/applyPlan/types/findings.ts";
+import type { Plan } from "../../server/applyPlan/types/plan.ts";
 import type { UnitDecision } from "../../server/desiredState/deployers/deployer.ts";
 import { getAt, listAt, type Manifest } from "./manifest.ts";
 import type { Outcome } from "./model.ts";

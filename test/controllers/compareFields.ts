@@ -1,6 +1,6 @@
 /** Compares a predicted object with the one that the tool left: the values, and the owners of those that changed. */
 
-import type { BeforeAfterStates } from "../../server/applyUnit/types/plannedObject.ts";
+import type { BeforeAfterStates } from "../../server/applyPlan/types/plannedObject.ts";
 import { listFieldOwners, type OwnedField } from "../../server/checks/printers/fieldOwners.ts";
 import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
 import { decodeManagedFields } from "../../shared/apply/managedFields.ts";

@@ -1,7 +1,7 @@
 /** Plans a commit as `check` does, in this process. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import type { Plan } from "../../server/applyUnit/types/plan.ts";
+import type { Plan } from "../../server/applyPlan/types/plan.ts";
 import { checkCommand } from "../../server/cli/commands/check.ts";
 import { chooseExitCode } from "../../server/cli/exitCode.ts";
 import type { CheckOptions } from "../../server/cli/flags/arguments.ts";

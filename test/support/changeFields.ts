@@ -1,9 +1,9 @@
 /** Calls the writers of a rendered unit with any change, which no command line can name. */
 import path from "node:path";
 import { expect } from "vitest";
-import type { SetResult } from "../../server/applyUnit/edits/goals/setFields.ts";
-import { setRenderedFields } from "../../server/applyUnit/edits/goals/setFields.ts";
-import { createUnitSession } from "../../server/applyUnit/session/session.ts";
+import type { SetResult } from "../../server/applyPlan/edits/goals/setFields.ts";
+import { setRenderedFields } from "../../server/applyPlan/edits/goals/setFields.ts";
+import { createUnitSession } from "../../server/applyPlan/session/session.ts";
 import { openWorkspace } from "../../server/changeSet/planner/public.ts";
 import { findNamedPaths } from "../../server/checks/fixes/keepLive/namedPaths.ts";
 import type { FieldChange } from "../../server/checks/resolutions/public.ts";

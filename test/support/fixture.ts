@@ -29,7 +29,7 @@
  * metadata.namespace gets a default.
  */
 
-import { findReinstall } from "../../server/applyUnit/analysis/reinstalls.ts";
+import { findReinstall } from "../../server/applyPlan/analysis/reinstalls.ts";
 import { findOtherTrackingUnit } from "../../server/desiredState/deployers/otherUnit.ts";
 import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/desiredState/deployers/policy.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";

@@ -2,9 +2,9 @@
  * Lists what the editor offers for a finding: the tried resolutions of a contested field, and the other quick fixes.
  */
 
-import { comesBeforeChoices } from "../../server/applyUnit/queries/public.ts";
-import type { FileFinding, FileFix } from "../../server/applyUnit/types/findings.ts";
-import type { Resolution } from "../../server/applyUnit/types/resolutions.ts";
+import { comesBeforeChoices } from "../../server/applyPlan/queries/public.ts";
+import type { FileFinding, FileFix } from "../../server/applyPlan/types/findings.ts";
+import type { Resolution } from "../../server/applyPlan/types/resolutions.ts";
 import { toFocus } from "../../server/editor/lsp/contestedFields.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { listReviewSteps } from "../../server/editor/views/reviewSteps.ts";

@@ -5,7 +5,7 @@
 
 import { expect, onTestFinished } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
-import type { FileFinding, FileFix } from "../../server/applyUnit/types/findings.ts";
+import type { FileFinding, FileFix } from "../../server/applyPlan/types/findings.ts";
 import { kubectlManager, lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ObjectWithManagedFields } from "../../shared/apply/model.ts";

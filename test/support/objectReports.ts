@@ -1,4 +1,4 @@
-import { listSentObjects, type SentObject } from "../../server/applyUnit/plan/summary.ts";
+import { listSentObjects, type SentObject } from "../../server/applyPlan/plan/summary.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";
 

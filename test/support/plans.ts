@@ -1,10 +1,10 @@
 /** Plans as tests read them. */
 
-import { summarizeOutcome } from "../../server/applyUnit/analysis/objectOutcome.ts";
-import { assemblePlan } from "../../server/applyUnit/plan/fragment.ts";
-import { listSentObjects, listSkippedInputs } from "../../server/applyUnit/plan/summary.ts";
-import { describeObjectVerdict } from "../../server/applyUnit/plan/verdicts.ts";
-import type { Plan } from "../../server/applyUnit/types/plan.ts";
+import { summarizeOutcome } from "../../server/applyPlan/analysis/objectOutcome.ts";
+import { assemblePlan } from "../../server/applyPlan/plan/fragment.ts";
+import { listSentObjects, listSkippedInputs } from "../../server/applyPlan/plan/summary.ts";
+import { describeObjectVerdict } from "../../server/applyPlan/plan/verdicts.ts";
+import type { Plan } from "../../server/applyPlan/types/plan.ts";
 import { createFilesUnit } from "../../server/desiredState/deployers/applyUnit.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";

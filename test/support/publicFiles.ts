@@ -22,7 +22,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
   ],
   checks: ["fixes/public.ts", "hovers/public.ts", "printers/public.ts", "resolutions/public.ts", "rules/public.ts"],
   desiredState: ["catalog/public.ts", "deployers/public.ts", "render/public.ts"],
-  applyUnit: [
+  applyPlan: [
     "analysis/public.ts",
     "builds/public.ts",
     "edits/public.ts",

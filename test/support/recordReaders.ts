@@ -3,7 +3,7 @@
 /** They use the history only as a cache key. */
 export const historyCaches: readonly string[] = [
   "server/checks/resolutions/dispute.ts",
-  "server/applyUnit/analysis/fileFixes.ts",
+  "server/applyPlan/analysis/fileFixes.ts",
   "shared/ownership/prediction/history/memoizeByHistory.ts",
 ];
 
@@ -28,7 +28,7 @@ export const annotationReadersByReason: Readonly<Record<string, readonly string[
   ],
   "works before the deployer is known": [
     "server/checks/fixes/unowned/usersContent.ts",
-    "server/applyUnit/analysis/literalTexts.ts",
+    "server/applyPlan/analysis/literalTexts.ts",
     "shared/ownership/owners/appliers/applierEvidence.ts",
   ],
 };

@@ -4,7 +4,7 @@
  */
 
 import { expect, onTestFinished } from "vitest";
-import type { FileFinding } from "../../server/applyUnit/types/findings.ts";
+import type { FileFinding } from "../../server/applyPlan/types/findings.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import type { Intent } from "../../shared/intents.ts";

@@ -37,12 +37,12 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/io/remoteSources/fetchGit.ts",
     "server/io/remoteSources/gitTags.ts",
   ],
-  "The user's setting of the apply method can mean the helm command.": ["server/applyUnit/analysis/hooks.ts"],
+  "The user's setting of the apply method can mean the helm command.": ["server/applyPlan/analysis/hooks.ts"],
   "Helm applies only charts, so a neighbour that it applies says nothing about a plain file.": [
-    "server/applyUnit/analysis/neighbours.ts",
+    "server/applyPlan/analysis/neighbours.ts",
   ],
   "Helm's release Secrets have one format, whichever tool embeds Helm.": [
-    "server/applyUnit/liveState/releases.ts",
+    "server/applyPlan/liveState/releases.ts",
     "shared/manifest/helmMetadata.ts",
   ],
   "A tool's custom resource is the object that is checked, whichever tool applies it.": [
@@ -51,7 +51,7 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/changeSet/ordering/brokenReferences.ts",
     "server/changeSet/ordering/commitView.ts",
     "server/changeSet/ordering/referenceFindings.ts",
-    "server/applyUnit/plan/unitLinks.ts",
+    "server/applyPlan/plan/unitLinks.ts",
     "shared/ownership/consequences/comparison/settling.ts",
     "shared/ownership/prediction/generatorTemplates.ts",
     "shared/ownership/refusals/references.ts",

@@ -1,6 +1,6 @@
 /** Everything that the editor's owner notes, preview and tree show of an open file. */
 
-import { getViewObjectId } from "../../server/applyUnit/plan/viewIds.ts";
+import { getViewObjectId } from "../../server/applyPlan/plan/viewIds.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { buildManagerTree } from "../../server/editor/views/managerTree.ts";
 import { buildPreview } from "../../server/editor/views/preview.ts";

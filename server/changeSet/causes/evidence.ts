@@ -6,7 +6,7 @@ import path from "node:path";
 import { listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import type { ProjectRule } from "../../../shared/ownership/model/finding.ts";
-import type { PlanFinding } from "../../applyUnit/types/public.ts";
+import type { PlanFinding } from "../../applyPlan/types/public.ts";
 import { isProjectKind } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { Edit } from "./edits.ts";

@@ -6,7 +6,7 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { mayBeSecretEdit } from "../../../shared/masking/codeFrames.ts";
 import { collectReachable, getOrCompute } from "../../../shared/util/collections.ts";
-import type { PlanFinding, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import type { PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { removesObject } from "../../checks/rules/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import {

@@ -11,7 +11,7 @@ import type {
   PlanFinding,
   PlannedObject,
   PredictedUnit,
-} from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/types/public.ts";
 import { losesClaims } from "../../checks/rules/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { isWithin } from "../../io/files/public.ts";

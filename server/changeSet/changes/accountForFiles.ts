@@ -9,8 +9,8 @@ import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
-import { willUnitFail } from "../../applyUnit/plan/public.ts";
-import type { ChangedFile, FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../applyUnit/types/public.ts";
+import { willUnitFail } from "../../applyPlan/plan/public.ts";
+import type { ChangedFile, FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../applyPlan/types/public.ts";
 import {
   type ApplyUnit,
   getRepositoryRelativeName,

@@ -5,7 +5,7 @@
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { createUnitFinding } from "../../applyUnit/builds/public.ts";
+import { createUnitFinding } from "../../applyPlan/builds/public.ts";
 import {
   findOldErrors,
   isForOtherCluster,
@@ -16,8 +16,8 @@ import {
   runUnit,
   toPlan,
   willUnitFail,
-} from "../../applyUnit/plan/public.ts";
-import type { OwnershipService, Plan, PlanOptions, PredictedUnit, UnitFinding } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { OwnershipService, Plan, PlanOptions, PredictedUnit, UnitFinding } from "../../applyPlan/types/public.ts";
 import {
   type ApplyUnit,
   describeController,

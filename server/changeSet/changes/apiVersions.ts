@@ -5,8 +5,8 @@
 import { asMap, withEntry } from "../../../shared/fieldpath/value.ts";
 import { bundledKubernetesVersion, isBuiltInKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
-import { createObjectFinding, withFinding } from "../../applyUnit/plan/public.ts";
-import type { PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import { createObjectFinding, withFinding } from "../../applyPlan/plan/public.ts";
+import type { PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { unknownKind } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

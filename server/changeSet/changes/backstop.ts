@@ -9,7 +9,7 @@ import { readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
-import type { Plan, PlannedObject, UnappliedChange } from "../../applyUnit/types/public.ts";
+import type { Plan, PlannedObject, UnappliedChange } from "../../applyPlan/types/public.ts";
 import { ignoredEdit } from "../../checks/rules/public.ts";
 import { getObjectId, getToolProfile, locateFileStart, startsNothing } from "../../desiredState/deployers/public.ts";
 import { withNote } from "../ordering/model.ts";

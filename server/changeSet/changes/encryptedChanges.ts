@@ -7,7 +7,7 @@ import { basename } from "node:path";
 import { isList, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { outlineEncryptedValues } from "../../../shared/masking/outlines.ts";
-import type { InputChange, Plan } from "../../applyUnit/types/public.ts";
+import type { InputChange, Plan } from "../../applyPlan/types/public.ts";
 import { getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { type Revision, readTextWithin, toComparableText, toMountPath } from "../../io/files/public.ts";
 import { envNamePattern, readVariables } from "./textEntries.ts";

@@ -2,7 +2,7 @@
 
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy, groupByEachKey } from "../../../shared/util/collections.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { uniqueById } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,

@@ -12,7 +12,7 @@ import {
   outlineTemplate,
   outlineValues,
 } from "../../../shared/masking/outlines.ts";
-import type { InputChange, Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import type { InputChange, Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../desiredState/render/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -4,7 +4,7 @@
  * gain the manifest's objects, although only the listing unit does.
  */
 import path from "node:path";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";

@@ -9,7 +9,7 @@ import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import { getRepositoryRelativeName, unitDiscoveries } from "../../desiredState/deployers/public.ts";
 import {
   findStats,

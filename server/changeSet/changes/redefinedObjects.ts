@@ -6,7 +6,7 @@
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { sameObjectTwice } from "../../checks/rules/public.ts";
 import { getObjectId, getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { withNote } from "../ordering/model.ts";

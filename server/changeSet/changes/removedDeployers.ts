@@ -11,7 +11,7 @@ import { isDataLoss, judgeDeletion } from "../../../shared/ownership/consequence
 import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { DataImpact } from "../../../shared/ownership/model/data.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import type { ChangedFile } from "../../applyUnit/types/public.ts";
+import type { ChangedFile } from "../../applyPlan/types/public.ts";
 import { deletionLosesData } from "../../checks/rules/public.ts";
 import {
   type ApplyUnit,

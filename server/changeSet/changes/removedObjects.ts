@@ -11,8 +11,8 @@ import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.t
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { createObjectFinding, withFinding } from "../../applyUnit/plan/public.ts";
-import type { Gap, Plan, PlannedObject, RuleSettings, UnappliedChange } from "../../applyUnit/types/public.ts";
+import { createObjectFinding, withFinding } from "../../applyPlan/plan/public.ts";
+import type { Gap, Plan, PlannedObject, RuleSettings, UnappliedChange } from "../../applyPlan/types/public.ts";
 import { describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
 import {
   getIdentityWithoutHash,

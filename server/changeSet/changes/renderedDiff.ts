@@ -7,7 +7,7 @@ import type { ObjectState } from "../../../shared/ownership/consequences/stateAf
 import { convertMaskedStringData } from "../../../shared/ownership/model/stringData.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
-import type { PlannedObject } from "../../applyUnit/types/public.ts";
+import type { PlannedObject } from "../../applyPlan/types/public.ts";
 import { listRowsBetween } from "../../checks/rules/public.ts";
 import type { ObjectVersion } from "./objectVersions.ts";
 

@@ -17,8 +17,8 @@ import {
   listFindings,
   losesData,
   willUnitFail,
-} from "../../applyUnit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { deletionLosesData, findAbandonedClaims } from "../../checks/rules/public.ts";
 import {
   type ApplyUnit,

@@ -3,7 +3,7 @@
  * are still compared.
  */
 import { groupBy } from "../../../shared/util/collections.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { getIdentityWithoutHash, type NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";
 import type { Sides } from "./changedInputs.ts";

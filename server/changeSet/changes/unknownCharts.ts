@@ -12,9 +12,9 @@ import {
 import { composeAdvice, type FindingStatement, rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { capitalize, formatList, lowerFirst } from "../../../shared/util/text.ts";
-import { createUnitFinding } from "../../applyUnit/builds/public.ts";
-import { losesData } from "../../applyUnit/plan/public.ts";
-import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../../applyUnit/types/public.ts";
+import { createUnitFinding } from "../../applyPlan/builds/public.ts";
+import { losesData } from "../../applyPlan/plan/public.ts";
+import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../../applyPlan/types/public.ts";
 import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
 import { findDeployer, getToolProfile, resolvePrunedObjects } from "../../desiredState/deployers/public.ts";
 import { type RenderProblem, startsWithKeys } from "../../desiredState/render/public.ts";

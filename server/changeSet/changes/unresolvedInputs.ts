@@ -3,7 +3,7 @@
  * object up.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { Gap, PredictedUnit } from "../../applyUnit/types/public.ts";
+import type { Gap, PredictedUnit } from "../../applyPlan/types/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { listChangedVariables, listUsedVariables } from "./compareBuilds.ts";
 

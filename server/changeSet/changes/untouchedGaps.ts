@@ -1,6 +1,6 @@
 /** Finds the gaps of an affected unit that the base had too, and that the change does not reach. */
 
-import type { Gap, PredictedUnit } from "../../applyUnit/types/public.ts";
+import type { Gap, PredictedUnit } from "../../applyPlan/types/public.ts";
 import type { AppliedUnit } from "../simulation/simulatedCluster.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";
 import type { Sides } from "./changedInputs.ts";

@@ -6,7 +6,7 @@ import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import type { ExplainedError } from "../../../shared/protocol/explain.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import type { Plan, PlanOptions } from "../../applyUnit/types/public.ts";
+import type { Plan, PlanOptions } from "../../applyPlan/types/public.ts";
 import { existingHook } from "../../checks/rules/public.ts";
 import { adviseOnConflict, adviseOnExistingHook } from "./conflictAdvice.ts";
 import { acceptsOption } from "./failedCommand.ts";

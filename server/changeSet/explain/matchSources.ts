@@ -14,8 +14,8 @@ import { findBundledKindByName, isNameOfKind } from "../../../shared/schema/kind
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../shared/typed/atPath.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { toFileLocation } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+import { toFileLocation } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import { releaseOwnership, unreadableOwners } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { AdvisedOption } from "./failedCommand.ts";

@@ -18,7 +18,7 @@ import {
   toKubectlObjectTarget,
   toPatchCommand,
 } from "../../../shared/ownership/wording/kubectlCommands.ts";
-import type { RenderedHelmRelease } from "../../applyUnit/types/public.ts";
+import type { RenderedHelmRelease } from "../../applyPlan/types/public.ts";
 import { findMigrationAdvice } from "../../desiredState/deployers/public.ts";
 import { getPostRendererFiles } from "../../io/files/public.ts";
 import { type PatchFile, toPatchFile } from "./patchFiles.ts";

@@ -16,9 +16,9 @@ import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
-import { createPredictionHider, type Hidden } from "../../applyUnit/masking/public.ts";
-import { listSentObjects, type SentObject } from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import { createPredictionHider, type Hidden } from "../../applyPlan/masking/public.ts";
+import { listSentObjects, type SentObject } from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { describeMigrationEffects } from "../../checks/printers/public.ts";
 import { buildFails, certificateHarm, findMigrationHarm, isSecretData } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -3,7 +3,7 @@
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import type { Hidden } from "../../applyUnit/masking/public.ts";
+import type { Hidden } from "../../applyPlan/masking/public.ts";
 import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
 import type { RetiredObject } from "./retirements.ts";
 

@@ -14,7 +14,7 @@ import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { describeUnknownApplier } from "../../../shared/ownership/wording/words.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { createPredictionHider, type Hidden } from "../../applyUnit/masking/public.ts";
+import { createPredictionHider, type Hidden } from "../../applyPlan/masking/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import {
   allManagers,

@@ -1,7 +1,7 @@
 /** Finds the units that never start, because one that they wait for fails, is suspended or is deleted. */
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { isCertainFailure, isDeferred, willUnitFail } from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import { isCertainFailure, isDeferred, willUnitFail } from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { getObjectId, startsNothing, type UnitDecision } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findDeletingUnit, findStrandedObject, listContainerDeletions } from "./deletedPrerequisites.ts";

@@ -6,8 +6,8 @@
 
 import { isOperated, type OfferedObject, type Target } from "../../../shared/ownership/refusals/references.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { getReferentId, isDeferred, isUncertain, satisfies, withFinding } from "../../applyUnit/plan/public.ts";
-import type { PredictedUnit } from "../../applyUnit/types/public.ts";
+import { getReferentId, isDeferred, isUncertain, satisfies, withFinding } from "../../applyPlan/plan/public.ts";
+import type { PredictedUnit } from "../../applyPlan/types/public.ts";
 import { type ApplyUnit, describeController } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {

@@ -15,11 +15,11 @@
  *
  * References are resolved last, for all units (`brokenReferences.ts`). Each prediction keeps what its objects need and
  * offer as `links`, by the table in `shared/ownership/refusals/references.ts`. What the order within one unit breaks is
- * part of that unit's prediction (`applyUnit/plan/relateObjects.ts`).
+ * part of that unit's prediction (`applyPlan/plan/relateObjects.ts`).
  */
 
-import { isForOtherCluster, runUnit } from "../../applyUnit/plan/public.ts";
-import type { PredictedUnit } from "../../applyUnit/types/public.ts";
+import { isForOtherCluster, runUnit } from "../../applyPlan/plan/public.ts";
+import type { PredictedUnit } from "../../applyPlan/types/public.ts";
 import { hasOpenReferences, type ReferenceContext, reportBrokenReferences, toLinkedRun } from "./brokenReferences.ts";
 import type { CommitContext, CommitUnit } from "./model.ts";
 import { runCommit } from "./runCommit.ts";

@@ -6,8 +6,8 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
-import { isDeferred, runUnit } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import { isDeferred, runUnit } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { projectRefuses } from "../../checks/rules/public.ts";
 import {
   findDeployer,

@@ -6,8 +6,8 @@ import {
   isDeferred,
   isUncertain,
   withFinding,
-} from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../applyPlan/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import { getObjectId, listValueSources } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

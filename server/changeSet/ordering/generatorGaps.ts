@@ -1,4 +1,4 @@
-import type { PredictedUnit } from "../../applyUnit/types/public.ts";
+import type { PredictedUnit } from "../../applyPlan/types/public.ts";
 
 /** Drops the gap "the objects of a deleted generator are unknown" if the generator's own plan lists those objects. */
 export function withoutAnsweredGaps(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {

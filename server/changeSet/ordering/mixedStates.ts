@@ -7,9 +7,9 @@
 
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { createUnitFinding } from "../../applyUnit/builds/public.ts";
-import { isDeferred, runUnit, withFinding } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import { createUnitFinding } from "../../applyPlan/builds/public.ts";
+import { isDeferred, runUnit, withFinding } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { removesObject } from "../../checks/rules/public.ts";
 import {
   type ControllerObject,

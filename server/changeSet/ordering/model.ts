@@ -1,6 +1,6 @@
 /** What running a commit needs from its caller, who owns the rendering and the cluster. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { Plan, PredictedUnit, RuleSettings } from "../../applyUnit/types/public.ts";
+import type { Plan, PredictedUnit, RuleSettings } from "../../applyPlan/types/public.ts";
 import type { ApplyUnit, UnitHistory } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView } from "../../io/files/public.ts";

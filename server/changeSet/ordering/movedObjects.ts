@@ -3,8 +3,8 @@
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { isCertainFailure, isDeferred, willUnitFail } from "../../applyUnit/plan/public.ts";
-import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import { isCertainFailure, isDeferred, willUnitFail } from "../../applyPlan/plan/public.ts";
+import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { findDeployer, getObjectId, type ObjectId, startsNothing } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";

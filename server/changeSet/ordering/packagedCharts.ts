@@ -6,9 +6,9 @@
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { createUnitFinding } from "../../applyUnit/builds/public.ts";
-import { markUnknown, runUnit } from "../../applyUnit/plan/public.ts";
-import type { PredictedUnit, RuleSettings } from "../../applyUnit/types/public.ts";
+import { createUnitFinding } from "../../applyPlan/builds/public.ts";
+import { markUnknown, runUnit } from "../../applyPlan/plan/public.ts";
+import type { PredictedUnit, RuleSettings } from "../../applyPlan/types/public.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { PredictWithLiveSpec } from "./model.ts";

@@ -11,9 +11,9 @@ import {
 import { enforceLabel } from "../../../shared/ownership/refusals/admission/podSecurity.ts";
 import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
 import { memoize } from "../../../shared/util/collections.ts";
-import { parseChartCrds } from "../../applyUnit/builds/public.ts";
-import { createObjectFinding, getStoredKey, markRefused, runUnit, withFinding } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../applyUnit/types/public.ts";
+import { parseChartCrds } from "../../applyPlan/builds/public.ts";
+import { createObjectFinding, getStoredKey, markRefused, runUnit, withFinding } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../applyPlan/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { type CommitView, formatKindAndName } from "../../io/files/public.ts";

@@ -9,7 +9,7 @@ import { findMostSimilarName } from "../../../shared/ownership/wording/nearestNa
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatList, lowerFirst, pluralize } from "../../../shared/util/text.ts";
-import { createFindingAt } from "../../applyUnit/plan/public.ts";
+import { createFindingAt } from "../../applyPlan/plan/public.ts";
 import type {
   FieldSite,
   LinkedReference,
@@ -19,7 +19,7 @@ import type {
   PlanFix,
   PlannedObject,
   PredictedUnit,
-} from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/types/public.ts";
 import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -3,8 +3,8 @@
  * finding.
  */
 
-import { isDeferred } from "../../applyUnit/plan/public.ts";
-import type { PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import { isDeferred } from "../../applyPlan/plan/public.ts";
+import type { PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { describeUnitByKind } from "./unitOrder.ts";
 

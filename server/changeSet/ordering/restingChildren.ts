@@ -4,7 +4,7 @@
  * the parent stays Synced.
  */
 
-import type { PredictedUnit } from "../../applyUnit/types/public.ts";
+import type { PredictedUnit } from "../../applyPlan/types/public.ts";
 import type { UnitDecision } from "../../desiredState/deployers/public.ts";
 
 export function settleParentsOfRestingUnits(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {

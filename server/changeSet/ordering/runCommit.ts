@@ -1,7 +1,7 @@
 /** Runs the units of one commit together, for deployers whose controllers apply them in a known order. */
 
-import { runUnit } from "../../applyUnit/plan/public.ts";
-import type { Plan, PredictedUnit } from "../../applyUnit/types/public.ts";
+import { runUnit } from "../../applyPlan/plan/public.ts";
+import type { Plan, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { createSemaphore } from "../../io/async/public.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";
 import { createCommitPredictor } from "./commitView.ts";

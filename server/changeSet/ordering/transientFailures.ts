@@ -3,8 +3,8 @@
  * commit deletes that object first.
  */
 
-import { isCertainFailure, isDeferred, markUnknown } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import { isCertainFailure, isDeferred, markUnknown } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
 import { startsNothing } from "../../desiredState/deployers/public.ts";
 import { createUnitOrder, describeUnitByKind, getObjectIdInPlan } from "./unitOrder.ts";

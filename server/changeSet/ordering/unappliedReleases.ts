@@ -3,8 +3,8 @@
  * if the commit changes that chart, the release is upgraded or reinstalled with its live spec.
  */
 
-import { isCertainFailure, isDeferred, willUnitFail } from "../../applyUnit/plan/public.ts";
-import type { PredictedUnit } from "../../applyUnit/types/public.ts";
+import { isCertainFailure, isDeferred, willUnitFail } from "../../applyPlan/plan/public.ts";
+import type { PredictedUnit } from "../../applyPlan/types/public.ts";
 import { type PredictWithLiveSpec, withNote } from "./model.ts";
 import { describeUnitByKind, type UnitOrder } from "./unitOrder.ts";
 

@@ -3,7 +3,7 @@
  * happens if its chart is not fetched or does not render.
  */
 
-import type { PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import type { PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { getControllerId } from "./unitOrder.ts";
 

@@ -3,8 +3,8 @@
 import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { collectReachable, groupBy, memoize } from "../../../shared/util/collections.ts";
-import { getStoredKey } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import { getStoredKey } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,

@@ -4,7 +4,7 @@
  */
 
 import { groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
-import type { PlannedObject } from "../../applyUnit/types/public.ts";
+import type { PlannedObject } from "../../applyPlan/types/public.ts";
 import { uniqueById, type Workspace } from "../../desiredState/catalog/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { searchObjectNames } from "../../io/files/public.ts";

@@ -6,7 +6,7 @@
 import path from "node:path";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { chooseOverlayByCluster, compareWithCompetitor } from "../../applyUnit/builds/public.ts";
+import { chooseOverlayByCluster, compareWithCompetitor } from "../../applyPlan/builds/public.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import { confirmInnerOverlays } from "../selection/confirmInnerOverlays.ts";
 import { dropFormerFolders } from "../selection/formerFolders.ts";

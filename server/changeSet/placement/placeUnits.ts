@@ -1,6 +1,6 @@
 /**
  * The "place" stage: decides which of a repository's units this cluster runs, and sets the others aside. A unit's own
- * session has judged its deployer object (`applyUnit/analysis/placements.ts`), and this adds the evidence from other
+ * session has judged its deployer object (`applyPlan/analysis/placements.ts`), and this adds the evidence from other
  * units. Those are planned on demand, so the result does not depend on which units are in the run. Without evidence, a
  * unit is checked.
  */
@@ -9,9 +9,9 @@ import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
-import { compareWithCompetitor } from "../../applyUnit/builds/public.ts";
-import { setAside } from "../../applyUnit/plan/public.ts";
-import type { InputFileText, PlanOptions } from "../../applyUnit/types/public.ts";
+import { compareWithCompetitor } from "../../applyPlan/builds/public.ts";
+import { setAside } from "../../applyPlan/plan/public.ts";
+import type { InputFileText, PlanOptions } from "../../applyPlan/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import { getUnitEntryFile, listUnitAndAncestors, matchesOverlay } from "../../desiredState/catalog/public.ts";
 import {

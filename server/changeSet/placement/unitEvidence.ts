@@ -5,9 +5,9 @@
 
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { memoize } from "../../../shared/util/collections.ts";
-import type { UnitEvidence } from "../../applyUnit/builds/public.ts";
-import { isForOtherCluster } from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import type { UnitEvidence } from "../../applyPlan/builds/public.ts";
+import { isForOtherCluster } from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { isNoFileError, openRevision, type Revision, readTextFile, toMountPath } from "../../io/files/public.ts";
 import { type Planner, planSelectedUnit } from "../planner/planSelection.ts";

@@ -1,7 +1,7 @@
 /** The part of a plan that is kept to decide which cluster its unit is for. */
 
-import { listFindings, runUnit, toPlan } from "../../applyUnit/plan/public.ts";
-import type { PlannedObject } from "../../applyUnit/types/public.ts";
+import { listFindings, runUnit, toPlan } from "../../applyPlan/plan/public.ts";
+import type { PlannedObject } from "../../applyPlan/types/public.ts";
 import type { ApplyUnit, Placement } from "../../desiredState/deployers/public.ts";
 import type { PlannedSelection } from "../planner/planSelection.ts";
 

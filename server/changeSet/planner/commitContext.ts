@@ -2,7 +2,7 @@
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
-import type { PlanningSession } from "../../applyUnit/types/public.ts";
+import type { PlanningSession } from "../../applyPlan/types/public.ts";
 import type { CommitContext } from "../ordering/model.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import { findLiveController } from "./liveController.ts";

@@ -1,7 +1,7 @@
 /** Wires the disk, the catalog and the analysis together for work that is done once. */
 
-import { createUnitSession, type UnitSession } from "../../applyUnit/session/session.ts";
-import type { OwnershipService } from "../../applyUnit/types/public.ts";
+import { createUnitSession, type UnitSession } from "../../applyPlan/session/session.ts";
+import type { OwnershipService } from "../../applyPlan/types/public.ts";
 import { createOwnershipService } from "./ownershipService.ts";
 import { openServiceWorkspaces, openWorkspace, type WorkspaceOptions } from "./workspaces.ts";
 

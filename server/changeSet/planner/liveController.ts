@@ -1,6 +1,6 @@
 /** Reads a deployer's live object for a unit that has no rendering, and therefore no session that reads it. */
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { PlanningSession } from "../../applyUnit/types/public.ts";
+import type { PlanningSession } from "../../applyPlan/types/public.ts";
 import { getControllerKey } from "../../desiredState/deployers/public.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
 

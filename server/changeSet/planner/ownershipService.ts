@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import path from "node:path";
-import { applyScope, createDuplicateCreationCheck, isForOtherCluster, toPlan } from "../../applyUnit/plan/public.ts";
-import { sharePodPolicyReads } from "../../applyUnit/session/podPolicyReads.ts";
+import { applyScope, createDuplicateCreationCheck, isForOtherCluster, toPlan } from "../../applyPlan/plan/public.ts";
+import { sharePodPolicyReads } from "../../applyPlan/session/podPolicyReads.ts";
 import type {
   BaseOfChange,
   OwnershipService,
@@ -10,7 +10,7 @@ import type {
   PlanOptions,
   PredictedUnit,
   UnitFilter,
-} from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/types/public.ts";
 import type { Workspace } from "../../desiredState/catalog/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";

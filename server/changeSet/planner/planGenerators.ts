@@ -5,8 +5,8 @@
 
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { isDeferred } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject, PlanningSession, PlanOptions } from "../../applyUnit/types/public.ts";
+import { isDeferred } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject, PlanningSession, PlanOptions } from "../../applyPlan/types/public.ts";
 import { type DeployerObjectInFile, listDeployerObjects } from "../../desiredState/catalog/public.ts";
 import { type ApplyUnit, findGeneration, isGenerator } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";

@@ -10,14 +10,14 @@ import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import type { LastReleaseReader, ReleasePrefetcher } from "../../applyUnit/liveState/public.ts";
+import type { LastReleaseReader, ReleasePrefetcher } from "../../applyPlan/liveState/public.ts";
 import {
   createSourceTexts,
   listFindings,
   locateSyntaxError,
   mayBreakOwnReference,
   planRenderProblems,
-} from "../../applyUnit/plan/public.ts";
+} from "../../applyPlan/plan/public.ts";
 import type {
   InputFileText,
   Plan,
@@ -27,7 +27,7 @@ import type {
   PredictedUnit,
   RuleSettings,
   SessionOptions,
-} from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/types/public.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import { isFullyTraced, type RenderedUnit, type Workspace } from "../../desiredState/catalog/public.ts";
 import {

@@ -1,7 +1,7 @@
 /** Keeps the predictions of a run, so that the next one renders only the units that an edit reaches. */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import type { PredictedUnit, PredictionCache } from "../../applyUnit/types/public.ts";
+import type { PredictedUnit, PredictionCache } from "../../applyPlan/types/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import { isWithin, projectConfigName } from "../../io/files/public.ts";
 import { listUnitPaths } from "../changes/changedInputs.ts";

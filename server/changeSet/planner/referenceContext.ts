@@ -3,8 +3,8 @@
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { Target } from "../../../shared/ownership/refusals/references.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { listWrittenLinks, type WrittenLink } from "../../applyUnit/queries/public.ts";
-import type { PredictedUnit } from "../../applyUnit/types/public.ts";
+import { listWrittenLinks, type WrittenLink } from "../../applyPlan/queries/public.ts";
+import type { PredictedUnit } from "../../applyPlan/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { generatedSourceKind } from "../../io/files/public.ts";
 import type { ReferenceContext } from "../ordering/brokenReferences.ts";

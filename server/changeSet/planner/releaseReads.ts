@@ -4,9 +4,9 @@
  */
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
-import type { LastReleaseReader, ReleaseReadResult } from "../../applyUnit/liveState/public.ts";
-import { listSentObjects } from "../../applyUnit/plan/public.ts";
-import type { PlanningSession, PlanOptions } from "../../applyUnit/types/public.ts";
+import type { LastReleaseReader, ReleaseReadResult } from "../../applyPlan/liveState/public.ts";
+import { listSentObjects } from "../../applyPlan/plan/public.ts";
+import type { PlanningSession, PlanOptions } from "../../applyPlan/types/public.ts";
 import { type ApplyUnit, getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { Release, RenderContext } from "../../desiredState/render/public.ts";
 

@@ -3,7 +3,7 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import type { PlanFinding } from "../../applyUnit/types/public.ts";
+import type { PlanFinding } from "../../applyPlan/types/public.ts";
 import type { RenderedObject } from "../../desiredState/render/public.ts";
 
 /** Undefined if a finding is about no object, and so may need any value. */

@@ -8,8 +8,8 @@ import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { memoize } from "../../../shared/util/collections.ts";
-import { parseChartCrds } from "../../applyUnit/builds/public.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import { parseChartCrds } from "../../applyPlan/builds/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type CrdWithFile,

@@ -1,7 +1,7 @@
 /** Reads a unit's live deployer object and Git history for its deployer. Each LIST and Git command runs only once. */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import type { Plan, PlanningSession } from "../../applyUnit/types/public.ts";
+import type { Plan, PlanningSession } from "../../applyPlan/types/public.ts";
 import type { UnitHistory } from "../../desiredState/deployers/public.ts";
 import { isWithin, listChangedNames, toSlashes, type WorkspaceFiles } from "../../io/files/public.ts";
 import { listRefs, type Refs } from "../../io/remoteSources/public.ts";

@@ -1,6 +1,6 @@
 /** Opens the indexes and the catalog of a working tree and of its revisions. */
 
-import type { SessionOptions } from "../../applyUnit/types/public.ts";
+import type { SessionOptions } from "../../applyPlan/types/public.ts";
 import { type CatalogOptions, createCatalog, type Workspace } from "../../desiredState/catalog/public.ts";
 import { createSharedHelmRuns, createSharedKustomizeOutputs } from "../../desiredState/render/public.ts";
 import {

@@ -2,7 +2,7 @@
 
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getOrCompute, groupByEachKey } from "../../../shared/util/collections.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { type InnerUnit, judgeInnerUnit } from "../../desiredState/catalog/public.ts";
 import { type ApplyUnit, getObjectId } from "../../desiredState/deployers/public.ts";
 import type { Rendering } from "../../desiredState/render/public.ts";

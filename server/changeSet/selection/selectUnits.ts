@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import { groupBy } from "../../../shared/util/collections.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import { findInnerUnits, type InnerUnit, type Workspace } from "../../desiredState/catalog/public.ts";
 import { type ApplyUnit, createPlainFilesUnit, type NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";

@@ -1,7 +1,7 @@
 /** Splits the units of a run into shares, which separate jobs check. */
 
 import { createHash } from "node:crypto";
-import type { UnitFilter } from "../../applyUnit/types/public.ts";
+import type { UnitFilter } from "../../applyPlan/types/public.ts";
 import { type ApplyUnit, unitDiscoveries } from "../../desiredState/deployers/public.ts";
 import { getUnitOrdering } from "../ordering/unitOrder.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";

@@ -10,7 +10,7 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import { getShellSyntax, quoteShellPath } from "../../../shared/util/shellQuoting.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import { listUnitAndAncestors, type UnitCatalog, type Workspace } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,

@@ -2,7 +2,7 @@
  * The units of one revision, before any is planned: those that the inputs select, and those that they declare in turn.
  */
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { Revision } from "../../io/files/public.ts";

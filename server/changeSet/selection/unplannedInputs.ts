@@ -2,9 +2,9 @@
 
 import path from "node:path";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
-import { createUnitFinding } from "../../applyUnit/builds/public.ts";
-import { assemblePlan } from "../../applyUnit/plan/public.ts";
-import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../applyUnit/types/public.ts";
+import { createUnitFinding } from "../../applyPlan/builds/public.ts";
+import { assemblePlan } from "../../applyPlan/plan/public.ts";
+import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../applyPlan/types/public.ts";
 import { buildFails, unusedFile } from "../../checks/rules/public.ts";
 import { getUnitEntryFile, type RenderedUnit, type Workspace } from "../../desiredState/catalog/public.ts";
 import {

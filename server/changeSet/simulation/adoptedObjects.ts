@@ -1,6 +1,6 @@
 /** A manifest of the base that no deployer reads may have been applied by hand, so its objects may already exist. */
 import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
-import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { getRepositoryRelativeName, isProjectKind } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toMountPath } from "../../io/files/public.ts";

@@ -24,7 +24,7 @@ import { predictStoredObject } from "../../../shared/ownership/consequences/comp
 import { isExternalSecret } from "../../../shared/ownership/consequences/externalSecrets.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
-import { listRenderProblems } from "../../applyUnit/builds/public.ts";
+import { listRenderProblems } from "../../applyPlan/builds/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,

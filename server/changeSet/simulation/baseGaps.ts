@@ -6,7 +6,7 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import { listRenderProblems } from "../../applyUnit/builds/public.ts";
+import { listRenderProblems } from "../../applyPlan/builds/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { decodeText, getErrorCode, type Mount, readRegularFile, toMountPath } from "../../io/files/public.ts";

@@ -3,8 +3,8 @@
  * fail if it is deployed".
  */
 import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
-import { isUnitFailure } from "../../applyUnit/plan/public.ts";
-import type { Gap, Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import { isUnitFailure } from "../../applyPlan/plan/public.ts";
+import type { Gap, Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { undeployedFile } from "../../checks/rules/public.ts";
 import type { UnitUse } from "../changes/unitUse.ts";
 import { explainDoubt, hasKnownManager } from "./unreadChanges.ts";

@@ -3,7 +3,7 @@
  * failing.
  */
 import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
-import type { PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import type { PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 
 const unknownJob = {
   cause: "no-live-object",

@@ -3,7 +3,7 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import type { Gap, PlannedObject, PredictedUnit } from "../../applyUnit/types/public.ts";
+import type { Gap, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../../desiredState/render/public.ts";
 import { formatKindAndName, type Revision } from "../../io/files/public.ts";

@@ -4,8 +4,8 @@
  */
 import path from "node:path";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
-import { losesData } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import { losesData } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";

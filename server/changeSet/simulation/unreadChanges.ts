@@ -7,8 +7,8 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
-import { losesData } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import { losesData } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import {
   type ApplyUnit,
   describeController,

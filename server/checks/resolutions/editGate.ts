@@ -1,9 +1,9 @@
 /**
  * The gate that refuses to put a value into a file if it came from a secret or from admission, or is unknown. Every
- * choice passes it in `applyUnit/edits/writeChoices.ts`, and every quick fix in `checks/fixes/fixes.ts`.
+ * choice passes it in `applyPlan/edits/writeChoices.ts`, and every quick fix in `checks/fixes/fixes.ts`.
  * Proposals that it would refuse are not offered. Each refusal is phrased to end a sentence.
  *
- * It looks at the values, before any file is chosen. `applyUnit/edits/judge/texts.ts` looks at the edited texts.
+ * It looks at the values, before any file is chosen. `applyPlan/edits/judge/texts.ts` looks at the edited texts.
  */
 
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";

@@ -11,14 +11,14 @@
  * A fix (`checks/fixes`) is an edit or a command for any other finding, and advice is a finding's text on what to do.
  *
  * A dispute passes through these steps:
- * 1. What did the deployer last apply? `shared/ownership/prediction/history`. `applyUnit/liveState/commitStore.ts`
+ * 1. What did the deployer last apply? `shared/ownership/prediction/history`. `applyPlan/liveState/commitStore.ts`
  *    reads Git for it, only for files with a dispute.
  * 2. Who changed the field? `shared/ownership/prediction/history/authorship.ts`.
  * 3. Which steps carry out each intent? `proposals.ts`.
  * 4. Does the evidence decide? `recommendation.ts`.
- * 5. Which edits of the user's files make those steps? `applyUnit/edits/writeChoices.ts`, which renders
+ * 5. Which edits of the user's files make those steps? `applyPlan/edits/writeChoices.ts`, which renders
  *    overlays and charts. `editGate.ts` refuses those that would write a secret or unknown value.
- * 6. Does the apply succeed, and the next one? `simulation.ts` for one object, and `applyUnit/edits/judge/trial.ts`
+ * 6. Does the apply succeed, and the next one? `simulation.ts` for one object, and `applyPlan/edits/judge/trial.ts`
  *    for a whole apply.
  * 7. What differs afterwards? `checks/rules/consequences`.
  *

@@ -17,7 +17,7 @@ import { unusedFile } from "./deployment/unusedFile.ts";
 import { unusedValue } from "./deployment/unusedValue.ts";
 import type { UnitRule } from "./rule.ts";
 
-/** The rules about a whole unit. `server/applyUnit/builds/unitFindings.ts` lists the checks that report them. */
+/** The rules about a whole unit. `server/applyPlan/builds/unitFindings.ts` lists the checks that report them. */
 export const unitRules: readonly UnitRule[] = [
   buildFails,
   deferredApply,

@@ -9,7 +9,7 @@ import { getRecordedType } from "../../../shared/ownership/owners/recordedType.t
 import { listEvidentControllers } from "../../../shared/ownership/owners/roleEvidence.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { findLastChange } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
-import { type Hidden, hideLiveObjects } from "../../applyUnit/masking/public.ts";
+import { type Hidden, hideLiveObjects } from "../../applyPlan/masking/public.ts";
 import { type LiveObjectWithSchema, listFieldOwners, printLiveObjectWithOwners } from "../../checks/printers/public.ts";
 import { createOutputFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags/flags.ts";

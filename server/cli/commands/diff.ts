@@ -1,5 +1,5 @@
 /** `diff`: what an apply would change, computed with read access only. */
-import { getRunVerdict } from "../../applyUnit/plan/public.ts";
+import { getRunVerdict } from "../../applyPlan/plan/public.ts";
 import { chooseExitCode } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { planFlags } from "../flags/ciFlags.ts";

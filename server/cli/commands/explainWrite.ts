@@ -2,8 +2,8 @@
 
 import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
-import { hideWrite } from "../../applyUnit/masking/public.ts";
-import { parseRequestBody } from "../../applyUnit/queries/public.ts";
+import { hideWrite } from "../../applyPlan/masking/public.ts";
+import { parseRequestBody } from "../../applyPlan/queries/public.ts";
 import { failWith } from "../exitCode.ts";
 import type { CheckOptions, ClusterFlags } from "../flags/arguments.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flags/flagGroups.ts";

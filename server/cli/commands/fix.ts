@@ -6,9 +6,9 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { joinChanges } from "../../applyUnit/edits/public.ts";
-import { countActions, listFindings } from "../../applyUnit/plan/public.ts";
-import type { Plan, Rewrite } from "../../applyUnit/types/public.ts";
+import { joinChanges } from "../../applyPlan/edits/public.ts";
+import { countActions, listFindings } from "../../applyPlan/plan/public.ts";
+import type { Plan, Rewrite } from "../../applyPlan/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { describeKeepLiveOutcomes, findUnmatchedPath, listKeepLiveOutcomes } from "../fix/keepLiveNotes.ts";
 import { printFileRewrite, writeRewrites } from "../fix/rewrites.ts";

@@ -5,8 +5,8 @@
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
-import { estimatedRemovalsNote } from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import { estimatedRemovalsNote } from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import {
   describeUndo,
   formatMigrationPlan,

@@ -8,7 +8,7 @@ import { type Intent, removalChoice } from "../../../shared/intents.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { isAddress } from "../../../shared/util/address.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import type { ResolutionRequest } from "../../applyUnit/types/public.ts";
+import type { ResolutionRequest } from "../../applyPlan/types/public.ts";
 import { createRenderCaches } from "../../desiredState/catalog/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";

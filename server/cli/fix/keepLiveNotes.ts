@@ -1,5 +1,5 @@
 /** What `fix --keep-live` says of each live value that it keeps or leaves out. */
-import type { KeepLiveOutcome, Rewrite } from "../../applyUnit/types/public.ts";
+import type { KeepLiveOutcome, Rewrite } from "../../applyPlan/types/public.ts";
 
 export function findUnmatchedPath(rewrites: readonly Rewrite[], paths: readonly string[]): string | undefined {
   const matchedPaths = new Set(rewrites.flatMap(({ keptLive }) => keptLive?.matchedPaths ?? []));

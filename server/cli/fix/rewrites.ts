@@ -6,7 +6,7 @@ import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { createDiffLineRedactor } from "../../../shared/masking/rewriteDiffs.ts";
-import type { Approved, FileEdits, ObjectFinding, PlanFinding } from "../../applyUnit/types/public.ts";
+import type { Approved, FileEdits, ObjectFinding, PlanFinding } from "../../applyPlan/types/public.ts";
 import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../../io/files/public.ts";
 import { type StagedFile, stageFile } from "../../io/files/writeAtomically.ts";
 import { withSignalsCaught } from "../../io/process/exitHandlers.ts";

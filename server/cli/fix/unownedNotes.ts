@@ -3,8 +3,8 @@
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { composeResolutionTitle, describeNewCluster } from "../../applyUnit/queries/public.ts";
-import type { Rewrite, UnknownApplier } from "../../applyUnit/types/public.ts";
+import { composeResolutionTitle, describeNewCluster } from "../../applyPlan/queries/public.ts";
+import type { Rewrite, UnknownApplier } from "../../applyPlan/types/public.ts";
 import type { PlanRun } from "../model.ts";
 
 type Removal = NonNullable<Rewrite["unowned"]>;

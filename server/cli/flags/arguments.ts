@@ -4,7 +4,7 @@ import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
 import type { applyMethods } from "../../../shared/manifest/pathRules.ts";
 import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import type { Severity } from "../../../shared/ownership/model/finding.ts";
-import type { UnitFilter } from "../../applyUnit/types/public.ts";
+import type { UnitFilter } from "../../applyPlan/types/public.ts";
 import type { SkipOptions } from "../../desiredState/deployers/public.ts";
 import type { Release, UpgradeFlags } from "../../desiredState/render/public.ts";
 import type { Impersonation } from "../../io/cluster/config/impersonation.ts";

@@ -5,7 +5,7 @@
 
 import path from "node:path";
 import { isAddress } from "../../../shared/util/address.ts";
-import type { BaseOfChange } from "../../applyUnit/types/public.ts";
+import type { BaseOfChange } from "../../applyPlan/types/public.ts";
 import {
   confineReads,
   createIgnoreLookup,

@@ -8,8 +8,8 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
-import { listSentObjects } from "../../applyUnit/plan/public.ts";
-import type { InputFileText, OwnershipService, Plan } from "../../applyUnit/types/public.ts";
+import { listSentObjects } from "../../applyPlan/plan/public.ts";
+import type { InputFileText, OwnershipService, Plan } from "../../applyPlan/types/public.ts";
 import {
   type ApplyUnit,
   createReleaseUnit,

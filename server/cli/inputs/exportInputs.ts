@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { hasManagedFields, readSavedDocuments } from "../../../shared/manifest/savedDocuments.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 
 /** Naming a folder that holds nothing but exports is as good as naming each. */

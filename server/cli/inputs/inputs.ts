@@ -9,7 +9,7 @@ import path from "node:path";
 import { maxFileBytes, mebibyte } from "../../../shared/inputLimits.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isAddress } from "../../../shared/util/address.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import { mapConcurrently } from "../../io/async/public.ts";
 import {
   type CrdWithFile,

@@ -2,7 +2,7 @@
 
 import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
 import { listFlagsWithEffect } from "../../../shared/deployCommand/fields.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 
 const conditionsByFlag: ReadonlyMap<string, string> = new Map([
   ["--match-server-version", "kubectl has the server's version"],

@@ -5,8 +5,8 @@ import { listFlagsWithEffect } from "../../../shared/deployCommand/fields.ts";
 import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
 import { isKubectlApplyManager } from "../../../shared/ownership/owners/appliers/applier.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { listSentObjects } from "../../applyUnit/plan/public.ts";
-import type { Gap, Plan } from "../../applyUnit/types/public.ts";
+import { listSentObjects } from "../../applyPlan/plan/public.ts";
+import type { Gap, Plan } from "../../applyPlan/types/public.ts";
 import type { KubercApplyFlags } from "../../io/cluster/config/kuberc.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 

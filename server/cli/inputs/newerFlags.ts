@@ -10,7 +10,7 @@ import { parseDeployCommand } from "../../../shared/deployCommand/parseCommand.t
 import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
 import { mebibyte } from "../../../shared/inputLimits.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { findTool, runProgram, type ToolSearchOptions } from "../../io/files/public.ts";
 
 /** The tool is asked for its help only if `words` have a flag that we do not know. It gets none of those words. */

@@ -3,15 +3,15 @@
 import path from "node:path";
 import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
-import { type Hidden, hidePlan } from "../../applyUnit/masking/public.ts";
+import { type Hidden, hidePlan } from "../../applyPlan/masking/public.ts";
 import {
   countActions,
   formatUnitCounts,
   listFindings,
   listSentObjects,
   splitPreexisting,
-} from "../../applyUnit/plan/public.ts";
-import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../applyPlan/types/public.ts";
 import { openOwnershipService } from "../../changeSet/planner/public.ts";
 import { isInShard } from "../../changeSet/selection/shards.ts";
 import { createUnknownCluster } from "../../changeSet/simulation/unknownCluster.ts";

@@ -2,8 +2,8 @@
 
 import path from "node:path";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { assemblePlan, createUnrenderedGap, listFindings } from "../../applyUnit/plan/public.ts";
-import type { InputFileText, Plan } from "../../applyUnit/types/public.ts";
+import { assemblePlan, createUnrenderedGap, listFindings } from "../../applyPlan/plan/public.ts";
+import type { InputFileText, Plan } from "../../applyPlan/types/public.ts";
 import { createRefusedFileUnit } from "../../desiredState/catalog/public.ts";
 import {
   findInputRefusal,

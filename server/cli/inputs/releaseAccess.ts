@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { isAddress } from "../../../shared/util/address.ts";
-import type { PlanOptions } from "../../applyUnit/types/public.ts";
+import type { PlanOptions } from "../../applyPlan/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";

@@ -2,7 +2,7 @@
 
 import { hasServerMetadata, readSavedDocuments, type SavedDocuments } from "../../../shared/manifest/savedDocuments.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import { describePartlyUnreadable } from "./inputs.ts";
 
 export interface SavedContent extends SavedDocuments {

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { defaultSettings, settings } from "../../../shared/settings.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import type { WorkspaceOptions } from "../../changeSet/planner/public.ts";
 import { type KubercApplyFlags, readKubercApplyFlags, toKubectlDefaults } from "../../io/cluster/config/kuberc.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";

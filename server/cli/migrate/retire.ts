@@ -2,9 +2,9 @@
  * `migrate --retire`: previews the retirement of former deployers, and gives its command or script, and an undo script.
  */
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import type { Hidden } from "../../applyUnit/masking/public.ts";
-import { countActions, listSentObjects } from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import type { Hidden } from "../../applyPlan/masking/public.ts";
+import { countActions, listSentObjects } from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import {
   formatRetirements,
   planObjectRetirement,

@@ -5,7 +5,7 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import type { UnitSession } from "../../applyUnit/session/session.ts";
+import type { UnitSession } from "../../applyPlan/session/session.ts";
 import { openObjectSession } from "../../changeSet/planner/public.ts";
 import type { KindLookup } from "../../io/cluster/ports.ts";
 import { defaultCheckOptions } from "../flags/arguments.ts";

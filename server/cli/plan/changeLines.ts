@@ -10,8 +10,8 @@ import {
   isUncertain,
   listCountedObjects,
   listRows,
-} from "../../applyUnit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import {
   type ChangedObject,
   countUnnamedObjects,

@@ -4,9 +4,9 @@ import {
   verdictsOfFailures,
 } from "../../../shared/ownership/model/finding.ts";
 import { capitalize } from "../../../shared/util/text.ts";
-import { type FindingOccurrence, losesData } from "../../applyUnit/plan/public.ts";
-import { describeAuthor } from "../../applyUnit/queries/public.ts";
-import type { PlanFinding } from "../../applyUnit/types/public.ts";
+import { type FindingOccurrence, losesData } from "../../applyPlan/plan/public.ts";
+import { describeAuthor } from "../../applyPlan/queries/public.ts";
+import type { PlanFinding } from "../../applyPlan/types/public.ts";
 import { ranks } from "../../checks/printers/public.ts";
 import type { PlanRow } from "../../checks/rules/public.ts";
 import type { PlanRun } from "../model.ts";

@@ -2,8 +2,8 @@
 
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { getStoredKey } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import { getStoredKey } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import type { NamedObject } from "../../checks/printers/public.ts";
 
 /** An object has its namespace if the run has several, and its unit if another one has an object of that name. */

@@ -9,8 +9,8 @@ import {
   explainUncheckedObject,
   foldProblems,
   listVerdictLines,
-} from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { nameObjects } from "../../checks/printers/public.ts";
 import type { PlanRun } from "../model.ts";
 import { printBaseNotes } from "../reports/baseNotes.ts";

@@ -13,8 +13,8 @@ import {
   getRunVerdict,
   listFailures,
   listFindings,
-} from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";
 import { printAdoptionSteps } from "../reports/adoptedReleases.ts";

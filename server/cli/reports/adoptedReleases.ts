@@ -3,7 +3,7 @@
  * place of a finding and a choice for each field.
  */
 
-import type { Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import { sharedObject } from "../../checks/rules/public.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 

@@ -14,8 +14,8 @@ import {
   getSubject,
   isForOtherCluster,
   listOutOfScope,
-} from "../../applyUnit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import type { NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
 import { getDisplayName, toSlashes } from "../../io/files/public.ts";
 import type { PlanRun } from "../model.ts";

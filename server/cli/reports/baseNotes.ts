@@ -1,7 +1,7 @@
 /** What a report adds in a run with `--base`: that no cluster was asked, and the problems that the base already had. */
 import { createHash } from "node:crypto";
 import { formatList } from "../../../shared/util/text.ts";
-import { formatUnitCounts } from "../../applyUnit/plan/public.ts";
+import { formatUnitCounts } from "../../applyPlan/plan/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, toRepositoryPath } from "./annotations.ts";

@@ -9,7 +9,7 @@ import {
   describeUnappliedChange,
   selectListedFiles,
   selectUncountedFiles,
-} from "../../applyUnit/plan/public.ts";
+} from "../../applyPlan/plan/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, notCheckedCode, toRepositoryPath } from "./annotations.ts";

@@ -2,8 +2,8 @@
 
 import { oldErrorNote } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { type FindingOccurrence, listOccurrences } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlanFinding } from "../../applyUnit/types/public.ts";
+import { type FindingOccurrence, listOccurrences } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlanFinding } from "../../applyPlan/types/public.ts";
 
 /** Findings with one cause. Reports print the first in full, and list the others as repeats. */
 export type FindingGroup = readonly [FindingOccurrence, ...FindingOccurrence[]];

@@ -13,9 +13,9 @@ import {
 import { formatObjectKey, formatShortFieldPath, oldErrorNote } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import type { HiddenFinding } from "../../applyUnit/masking/public.ts";
-import { describeUnit, type FindingOccurrence, getSubject } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlanFinding } from "../../applyUnit/types/public.ts";
+import type { HiddenFinding } from "../../applyPlan/masking/public.ts";
+import { describeUnit, type FindingOccurrence, getSubject } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlanFinding } from "../../applyPlan/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";

@@ -1,6 +1,6 @@
 /** Says where the manual is installed, since a finding names its guide by a path that is the same on every machine. */
 
-import { listFindings } from "../../applyUnit/plan/public.ts";
+import { listFindings } from "../../applyPlan/plan/public.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 
 /** Empty unless a printed finding names a guide. A log gets no note, since its reader is on another machine. */

@@ -11,7 +11,7 @@ import { composeAdviceWithCommand, type Severity } from "../../../shared/ownersh
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
-import type { Hidden } from "../../applyUnit/masking/public.ts";
+import type { Hidden } from "../../applyPlan/masking/public.ts";
 import {
   type ActionCounts,
   countActions,
@@ -23,7 +23,7 @@ import {
   listSentObjects,
   listSkippedInputs,
   type SentObject,
-} from "../../applyUnit/plan/public.ts";
+} from "../../applyPlan/plan/public.ts";
 import type {
   ChangedFile,
   DryRunReport,
@@ -33,7 +33,7 @@ import type {
   PlanAction,
   PlanFinding,
   UnappliedChange,
-} from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/types/public.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "../model.ts";

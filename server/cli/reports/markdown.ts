@@ -21,8 +21,8 @@ import {
   getVerdict,
   groupUnitsByVerdict,
   losesData,
-} from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import {
   brokenReference,
   invalidValues,

@@ -2,7 +2,7 @@
 
 import { hasKustomizeHash } from "../../../shared/manifest/generatedNames.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
-import type { PlanAction } from "../../applyUnit/types/public.ts";
+import type { PlanAction } from "../../applyPlan/types/public.ts";
 import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
 import { fold, listFirst, toCodeBlock, toCodeElement, toCodeSpan } from "./markdownText.ts";
 import type { ReportedObjectDiff } from "./objectDiffs.ts";

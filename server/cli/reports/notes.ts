@@ -20,8 +20,8 @@ import {
   listSentObjects,
   listSkippedInputs,
   type SentObject,
-} from "../../applyUnit/plan/public.ts";
-import type { LiveStatus, Plan } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { LiveStatus, Plan } from "../../applyPlan/types/public.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
 import { unknownKind } from "../../checks/rules/public.ts";
 import { getToolProfile } from "../../desiredState/deployers/public.ts";

@@ -3,8 +3,8 @@
 import { dirname } from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { isDeferred, isUncertain } from "../../applyUnit/plan/public.ts";
-import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../applyUnit/types/public.ts";
+import { isDeferred, isUncertain } from "../../applyPlan/plan/public.ts";
+import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../applyPlan/types/public.ts";
 import { listFieldOwners, type PrintedObjectYaml, printBeforeAndAfter } from "../../checks/printers/public.ts";
 import { toSlashes } from "../../io/files/public.ts";
 import type { PlanRequest } from "../inputs/planInputs.ts";

@@ -3,7 +3,7 @@
  * comment sums them up in one line (`describeOldGaps`).
  */
 
-import type { Gap, Plan } from "../../applyUnit/types/public.ts";
+import type { Gap, Plan } from "../../applyPlan/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import { listFirst } from "./markdownText.ts";
 import { listTitles } from "./places.ts";

@@ -5,7 +5,7 @@
 
 import { asMap, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import type { PlannedObject } from "../../applyUnit/types/public.ts";
+import type { PlannedObject } from "../../applyPlan/types/public.ts";
 import { getIdentityWithoutHash } from "../../desiredState/deployers/public.ts";
 
 const trackingKeyPattern = /^(?:kustomize\.toolkit\.fluxcd\.io\/name(?:space)?|argocd\.argoproj\.io\/tracking-id)$/;

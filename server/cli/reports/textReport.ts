@@ -22,8 +22,8 @@ import {
   listSentObjects,
   listVerdictLines,
   willUnitFail,
-} from "../../applyUnit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import { countRunTotals, type PlanRun } from "../model.ts";
 import { formatChanges } from "../plan/changeLines.ts";
 import { pointToVerbose } from "../plan/rowLines.ts";

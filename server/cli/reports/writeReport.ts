@@ -1,8 +1,8 @@
 /** The text and JSON reports of `explain-write`: the verdict, each field with its owners, and the consequences. */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { Hidden } from "../../applyUnit/masking/public.ts";
-import type { ExplainedWrite } from "../../applyUnit/types/public.ts";
+import type { Hidden } from "../../applyPlan/masking/public.ts";
+import type { ExplainedWrite } from "../../applyPlan/types/public.ts";
 import { describeChangedFields, type WriteExplanation } from "../../checks/printers/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";

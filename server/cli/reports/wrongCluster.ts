@@ -7,8 +7,8 @@
 import { composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { type FindingOccurrence, listFindings, listSentObjects, type SentObject } from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import { type FindingOccurrence, listFindings, listSentObjects, type SentObject } from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import type { FindingGroup } from "./findingGroups.ts";
 

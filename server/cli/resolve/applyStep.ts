@@ -1,7 +1,7 @@
 /** Words the last step of `resolve` for units that Flux or Argo CD applies from Git. */
 
 import { formatList } from "../../../shared/util/text.ts";
-import type { Preview } from "../../applyUnit/types/public.ts";
+import type { Preview } from "../../applyPlan/types/public.ts";
 import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";
 import type { DisputedField } from "./choices.ts";

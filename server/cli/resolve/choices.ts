@@ -4,7 +4,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type Intent, intents, removalChoice } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
-import type { DisputeReport, ObjectFinding, Plan, PlanFinding, Resolution } from "../../applyUnit/types/public.ts";
+import type { DisputeReport, ObjectFinding, Plan, PlanFinding, Resolution } from "../../applyPlan/types/public.ts";
 import { isPathNamed } from "../../checks/fixes/public.ts";
 import { findOpenConflict } from "../../checks/rules/public.ts";
 import { requireChoice, UsageError } from "../flags/flags.ts";

@@ -4,7 +4,7 @@ import { labelChoice } from "../../../shared/intents.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { describeCaveats, mentionNewCluster } from "../../applyUnit/queries/public.ts";
+import { describeCaveats, mentionNewCluster } from "../../applyPlan/queries/public.ts";
 import { maxListedFields } from "../reports/findingText.ts";
 import { formatDiffLines } from "../terminal/diffLines.ts";
 import { sanitizeLine } from "../terminal/printable.ts";

@@ -1,6 +1,6 @@
 /** Finds out whether the choices wait for an apply that Flux or Argo CD does not start, and words that. */
 
-import type { PlannedObject, Preview, UnitFinding } from "../../applyUnit/types/public.ts";
+import type { PlannedObject, Preview, UnitFinding } from "../../applyPlan/types/public.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
 import type { DisputedField } from "./choices.ts";
 

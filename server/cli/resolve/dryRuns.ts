@@ -1,6 +1,6 @@
 /** Reports the dry runs of `resolve --verify`. Each is that of the object as the choices leave it. */
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import type { DryRunReport, Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import type { DryRunReport, Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 
 export function listDryRuns(plans: readonly Plan[]): readonly (DryRunReport & Pick<PlannedObject, "object">)[] {

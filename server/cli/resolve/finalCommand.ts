@@ -10,7 +10,7 @@ import { describeHiddenText, hideLogin, mustHideSetValue } from "../../../shared
 import { hasSecretKind } from "../../../shared/masking/maskSecret.ts";
 import { containsMaskToken, describeMaskedSecrets, listMaskTokens } from "../../../shared/masking/tokens.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { type FlagAssignment, findFlagAssignment, listFlagAssignments } from "../../desiredState/render/public.ts";
 import type { CombinedResult } from "./combinedResult.ts";
 

@@ -6,8 +6,8 @@ import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCom
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { composeResolutionTitle, describeCaveats, mentionNewCluster } from "../../applyUnit/queries/public.ts";
-import type { Resolution } from "../../applyUnit/types/public.ts";
+import { composeResolutionTitle, describeCaveats, mentionNewCluster } from "../../applyPlan/queries/public.ts";
+import type { Resolution } from "../../applyPlan/types/public.ts";
 import { formatProse } from "../plan/layout.ts";
 import { maxListedFields } from "../reports/findingText.ts";
 import { sanitizeLine } from "../terminal/printable.ts";

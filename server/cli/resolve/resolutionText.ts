@@ -2,9 +2,9 @@
 
 import { printFlowStyleEntry } from "../../../shared/manifest/printYaml.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { isAboutField, listRows } from "../../applyUnit/plan/public.ts";
-import { composeResolutionTitle, describeAuthor, listRemarks } from "../../applyUnit/queries/public.ts";
-import type { Plan, PlanFinding, Resolution } from "../../applyUnit/types/public.ts";
+import { isAboutField, listRows } from "../../applyPlan/plan/public.ts";
+import { composeResolutionTitle, describeAuthor, listRemarks } from "../../applyPlan/queries/public.ts";
+import type { Plan, PlanFinding, Resolution } from "../../applyPlan/types/public.ts";
 import { describeValues, nameRows } from "../../checks/printers/public.ts";
 import {
   describeBesideRows,

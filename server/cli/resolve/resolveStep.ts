@@ -3,8 +3,8 @@
 import { mayHoldSecret } from "../../../shared/deployCommand/toolFlags.ts";
 import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
-import { listFindings } from "../../applyUnit/plan/public.ts";
-import type { Plan, ResolutionRequest } from "../../applyUnit/types/public.ts";
+import { listFindings } from "../../applyPlan/plan/public.ts";
+import type { Plan, ResolutionRequest } from "../../applyPlan/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { scopeFlags } from "../flags/ciFlags.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";

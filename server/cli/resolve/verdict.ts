@@ -14,8 +14,8 @@ import {
   describeOutOfScope,
   getVerdict,
   listFindings,
-} from "../../applyUnit/plan/public.ts";
-import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import type { DisputedField } from "./choices.ts";
 import { listDryRuns } from "./dryRuns.ts";

@@ -4,8 +4,8 @@ import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts"
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
-import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../applyUnit/queries/public.ts";
-import type { Preview } from "../../applyUnit/types/public.ts";
+import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../applyPlan/queries/public.ts";
+import type { Preview } from "../../applyPlan/types/public.ts";
 import type { PastableCommand } from "../../changeSet/migrate/public.ts";
 import { writeCommandFiles } from "../../changeSet/migrate/public.ts";
 import { writeRewrites } from "../fix/rewrites.ts";

@@ -2,7 +2,7 @@
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { createUnknownCluster } from "../../changeSet/simulation/unknownCluster.ts";
 import { controlledObject } from "../../checks/rules/public.ts";
 import type { Cluster, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";

@@ -5,7 +5,7 @@
 
 import path from "node:path";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import { mapConcurrently } from "../../io/async/public.ts";
 import {
   findInputRefusal,

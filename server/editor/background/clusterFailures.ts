@@ -1,6 +1,6 @@
 /** Records a plan's reads that the cluster did not answer or refused, and retries them to notice a recovery. */
 
-import { getTargetId } from "../../applyUnit/openFiles/public.ts";
+import { getTargetId } from "../../applyPlan/openFiles/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { computeBackoffMs } from "../../io/async/public.ts";
 import type {

@@ -1,7 +1,7 @@
 import type { ChangeBase } from "../../../shared/changeBase.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { selectListedFiles } from "../../applyUnit/plan/public.ts";
-import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../applyUnit/types/public.ts";
+import { selectListedFiles } from "../../applyPlan/plan/public.ts";
+import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../applyPlan/types/public.ts";
 import {
   createOwnershipService,
   createPredictionCache,

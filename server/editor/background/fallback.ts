@@ -5,8 +5,8 @@
  * object. Results that came from the cluster, such as a conflict, are kept.
  */
 
-import { isForOtherCluster, losesData } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject, SourceTexts } from "../../applyUnit/types/public.ts";
+import { isForOtherCluster, losesData } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject, SourceTexts } from "../../applyPlan/types/public.ts";
 import { getObjectId, type ObjectId } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 

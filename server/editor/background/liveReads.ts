@@ -3,8 +3,8 @@
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
-import { getClusterObjectId } from "../../applyUnit/openFiles/public.ts";
-import type { SharedDryRuns } from "../../applyUnit/types/public.ts";
+import { getClusterObjectId } from "../../applyPlan/openFiles/public.ts";
+import type { SharedDryRuns } from "../../applyPlan/types/public.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 

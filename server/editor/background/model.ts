@@ -1,5 +1,5 @@
 /** The plan of the user's changes, which the editor keeps current in the background. */
-import type { ChangedFile, Plan, PlanOptions } from "../../applyUnit/types/public.ts";
+import type { ChangedFile, Plan, PlanOptions } from "../../applyPlan/types/public.ts";
 
 /** What the changes in one Git repository do. */
 export interface RepositoryComparison {

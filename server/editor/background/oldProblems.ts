@@ -3,14 +3,14 @@
  */
 
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { findOldErrors, listFindings, losesData, markPreexisting } from "../../applyUnit/plan/public.ts";
+import { findOldErrors, listFindings, losesData, markPreexisting } from "../../applyPlan/plan/public.ts";
 import type {
   OwnershipService,
   Plan,
   PlanFinding,
   PlannedObject,
   PredictionCache,
-} from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/types/public.ts";
 import type { Workspace } from "../../desiredState/catalog/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { Revision } from "../../io/files/public.ts";

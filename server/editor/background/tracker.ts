@@ -5,8 +5,8 @@
 
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import { rankByUrgency } from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import { rankByUrgency } from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import type { WorkspaceOptions } from "../../changeSet/planner/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findRepositoryRoot } from "../../io/files/public.ts";

@@ -1,6 +1,6 @@
 /** Makes a background plan yield to the event loop, so that a plan of many units does not delay keystrokes. */
 import { setImmediate, setTimeout } from "node:timers/promises";
-import type { InputFileText, OwnershipService, Plan } from "../../applyUnit/types/public.ts";
+import type { InputFileText, OwnershipService, Plan } from "../../applyPlan/types/public.ts";
 import type { Workspace } from "../../desiredState/catalog/public.ts";
 
 const sliceMs = 1;

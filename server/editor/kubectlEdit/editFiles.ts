@@ -5,8 +5,8 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { ManifestDocument } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { maskDocumentSecrets } from "../../applyUnit/openFiles/public.ts";
-import type { SourceFile } from "../../applyUnit/types/public.ts";
+import { maskDocumentSecrets } from "../../applyPlan/openFiles/public.ts";
+import type { SourceFile } from "../../applyPlan/types/public.ts";
 
 const headerStart = "# Please edit the object below.";
 const headerLineCount = 4;

@@ -10,9 +10,9 @@
 
 import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
-import { formatNotChecked } from "../../applyUnit/plan/public.ts";
-import { type QueryContext, readDeployingUnits } from "../../applyUnit/queries/public.ts";
-import type { LocatedHover } from "../../applyUnit/types/public.ts";
+import { formatNotChecked } from "../../applyPlan/plan/public.ts";
+import { type QueryContext, readDeployingUnits } from "../../applyPlan/queries/public.ts";
+import type { LocatedHover } from "../../applyPlan/types/public.ts";
 import { buildLiveObjectHover, type Hover, type OriginDetails } from "../../checks/hovers/public.ts";
 import { escapeMarkdown, explainEdit } from "../../checks/printers/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";

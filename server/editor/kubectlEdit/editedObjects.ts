@@ -5,9 +5,9 @@ import { isMap, type Value, type ValueMap } from "../../../shared/fieldpath/valu
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import type { Applier, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { describeLiveSource, formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { listObjectsOfFile } from "../../applyUnit/analysis/public.ts";
-import type { LocatedObject, OpenFile } from "../../applyUnit/openFiles/public.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import { listObjectsOfFile } from "../../applyPlan/analysis/public.ts";
+import type { LocatedObject, OpenFile } from "../../applyPlan/openFiles/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import type { LiveSnapshot } from "../../checks/printers/public.ts";
 import type { LRUCache } from "../../io/caching/lruCache.ts";
 import { isReopened, type ParsedPart, readResourceVersion, readUid } from "./editFiles.ts";

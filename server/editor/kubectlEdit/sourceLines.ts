@@ -1,8 +1,8 @@
 /** Looks up, in the background, the workspace's lines that set the edited fields. */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { LocatedObject } from "../../applyUnit/openFiles/public.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import type { LocatedObject } from "../../applyPlan/openFiles/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import type { TracedField } from "../../checks/hovers/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { findOriginLine } from "../queries/originDetails.ts";

@@ -3,7 +3,7 @@
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { formatCount, lowerFirst, toSanitizedLine } from "../../../shared/util/text.ts";
-import type { FileFinding, LocatedLens } from "../../applyUnit/types/public.ts";
+import type { FileFinding, LocatedLens } from "../../applyPlan/types/public.ts";
 import { describeWriteOutcome, type EditExplanation, findGravestEffect } from "../../checks/printers/public.ts";
 import type { EditedObject, UncomparedObject } from "./editedObjects.ts";
 

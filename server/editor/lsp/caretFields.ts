@@ -5,7 +5,7 @@
 
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
-import type { FileFinding } from "../../applyUnit/types/public.ts";
+import type { FileFinding } from "../../applyPlan/types/public.ts";
 
 /** Selects the findings that the range touches, and those on whose line or in whose value it starts. */
 export function selectFindingsAt<F extends FileFinding>(

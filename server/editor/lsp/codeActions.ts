@@ -7,8 +7,8 @@ import type { ChooseRoleParams, DocumentPositionParams } from "../../../shared/m
 import { chooseRoleCommand } from "../../../shared/messages.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
-import { comesBeforeChoices, maxExportLength } from "../../applyUnit/queries/public.ts";
-import type { FileFinding, FileFix, FixRefusalHandler, UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import { comesBeforeChoices, maxExportLength } from "../../applyPlan/queries/public.ts";
+import type { FileFinding, FileFix, FixRefusalHandler, UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { fitTextIntoTitle } from "../../checks/resolutions/public.ts";
 import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle, hasRows } from "../views/review.ts";

@@ -13,8 +13,8 @@ import {
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { getViewObjectId } from "../../applyUnit/plan/public.ts";
-import type { FileFinding, LensStep, LocatedLens } from "../../applyUnit/types/public.ts";
+import { getViewObjectId } from "../../applyPlan/plan/public.ts";
+import type { FileFinding, LensStep, LocatedLens } from "../../applyPlan/types/public.ts";
 import { exportFixName, removeServerSetFields } from "../../checks/fixes/public.ts";
 import type { LensCommand, LensRow } from "./lensRows.ts";
 

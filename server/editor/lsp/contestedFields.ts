@@ -10,8 +10,8 @@
 import type { FieldOffers, Offer } from "../../../shared/intents.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { ReviewFocus } from "../../../shared/protocol/review.ts";
-import type { TriedField } from "../../applyUnit/queries/public.ts";
-import type { FileFinding } from "../../applyUnit/types/public.ts";
+import type { TriedField } from "../../applyPlan/queries/public.ts";
+import type { FileFinding } from "../../applyPlan/types/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { Session } from "../session/model.ts";
 

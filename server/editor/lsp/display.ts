@@ -15,7 +15,7 @@ import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type StatusBarParams, type StatusBarState, statusNotification } from "../../../shared/messages.ts";
 import { fitStatus } from "../../../shared/protocol/fitText.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import type { FileFinding } from "../../applyUnit/types/public.ts";
+import type { FileFinding } from "../../applyPlan/types/public.ts";
 import { limitInformationFindings } from "../../checks/printers/public.ts";
 import { describeUnexpectedError } from "../../desiredState/render/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";

@@ -2,8 +2,8 @@
 
 import type { CodeLens, Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { getVerdict } from "../../applyUnit/plan/public.ts";
-import type { FileFinding, LocatedLens } from "../../applyUnit/types/public.ts";
+import { getVerdict } from "../../applyPlan/plan/public.ts";
+import type { FileFinding, LocatedLens } from "../../applyPlan/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { listExportRows, toVerdictRow } from "./codeLenses.ts";
 import { type ContestedFields, isContestedFinding } from "./contestedFields.ts";

@@ -6,7 +6,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Connection, WorkspaceFolder } from "vscode-languageserver";
 import { type SettingDefinition, type Settings, settings } from "../../../shared/settings.ts";
-import type { FolderSettings } from "../../applyUnit/types/public.ts";
+import type { FolderSettings } from "../../applyPlan/types/public.ts";
 import type { Log } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 

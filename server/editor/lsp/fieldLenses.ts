@@ -15,7 +15,7 @@ import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts
 import { copyApplyCommand, type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList, lowerFirst, toSanitizedLine } from "../../../shared/util/text.ts";
-import { needsDecision } from "../../applyUnit/queries/public.ts";
+import { needsDecision } from "../../applyPlan/queries/public.ts";
 import { escapeTitle } from "./codeLenses.ts";
 import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
 import { type LensCommand, type LensRow, measureRow } from "./lensRows.ts";

@@ -6,7 +6,7 @@ import type { CopyToClipboardParams, PreviewFixesParams } from "../../../shared/
 import { copyToClipboardCommand, previewFixesCommand } from "../../../shared/messages.ts";
 import { saveEditedCommand } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import type { FileFinding, FileFix } from "../../applyUnit/types/public.ts";
+import type { FileFinding, FileFix } from "../../applyPlan/types/public.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { fixAllActionKind, toProtocolRange } from "./protocol.ts";
 import { listDocumentEdits, toCodeActionEdit } from "./workspaceEdits.ts";

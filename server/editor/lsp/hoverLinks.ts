@@ -14,7 +14,7 @@ import {
   type UseProposalParams,
   useProposalCommand,
 } from "../../../shared/messages.ts";
-import type { LocatedHover } from "../../applyUnit/types/public.ts";
+import type { LocatedHover } from "../../applyPlan/types/public.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
 import { escapeMarkdown, formatLink } from "../../checks/printers/public.ts";
 

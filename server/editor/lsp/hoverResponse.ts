@@ -4,7 +4,7 @@ import { type Hover, MarkupKind } from "vscode-languageserver";
 import { containsOffset, rangesTouch } from "../../../shared/manifest/model.ts";
 import type { DocumentPositionParams } from "../../../shared/messages.ts";
 import type { AdvisedCommand, Finding } from "../../../shared/ownership/model/finding.ts";
-import type { FileFinding } from "../../applyUnit/types/public.ts";
+import type { FileFinding } from "../../applyPlan/types/public.ts";
 import { hoverLineBreak } from "../../checks/hovers/public.ts";
 import { escapeMarkdown, formatBold, formatCode } from "../../checks/printers/public.ts";
 import type { Session } from "../session/model.ts";

@@ -6,9 +6,9 @@ import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } 
 import { predictMigration } from "../../../shared/ownership/consequences/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
-import { listSentObjects } from "../../applyUnit/plan/public.ts";
-import { explainNoLiveObject } from "../../applyUnit/queries/public.ts";
-import type { InputFileText } from "../../applyUnit/types/public.ts";
+import { listSentObjects } from "../../applyPlan/plan/public.ts";
+import { explainNoLiveObject } from "../../applyPlan/queries/public.ts";
+import type { InputFileText } from "../../applyPlan/types/public.ts";
 import {
   describeMigrationVerdict,
   describeUncheckedInputs,

@@ -8,7 +8,7 @@ import { pathToFileURL } from "node:url";
 import type { CancellationToken, Location, TextDocumentPositionParams } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
-import { listWrittenLinks, mayBeSameTarget, type WrittenLink } from "../../applyUnit/queries/public.ts";
+import { listWrittenLinks, mayBeSameTarget, type WrittenLink } from "../../applyPlan/queries/public.ts";
 import { countLevelsToCommonFolder, findMatchingFiles, readTextFile } from "../../io/files/public.ts";
 import { toFilePath } from "./editorSettings.ts";
 import type { LspHandlerContext } from "./feature.ts";

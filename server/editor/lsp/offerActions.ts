@@ -7,8 +7,8 @@ import { formatOfferTitle, labelIntent, type Offer } from "../../../shared/inten
 import { selectRequiredCommands } from "../../../shared/ownership/model/finding.ts";
 import { nameFieldBriefly } from "../../../shared/ownership/wording/fieldNames.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { composeResolutionTitle } from "../../applyUnit/queries/public.ts";
-import type { FileFinding, Resolution } from "../../applyUnit/types/public.ts";
+import { composeResolutionTitle } from "../../applyPlan/queries/public.ts";
+import type { FileFinding, Resolution } from "../../applyPlan/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { type ContestedFinding, isContestedFinding } from "./contestedFields.ts";
 import type { LspHandlerContext } from "./feature.ts";

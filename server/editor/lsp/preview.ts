@@ -1,6 +1,6 @@
 import { type PreviewApplyParams, previewApplyRequest } from "../../../shared/protocol/preview.ts";
-import { getViewObjectId } from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import { getViewObjectId } from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { buildPreview, selectPreviewObjects } from "../views/preview.ts";
 import { toFilePath } from "./editorSettings.ts";

@@ -22,8 +22,8 @@ import type {
 } from "../../../shared/messages.ts";
 import type { Severity } from "../../../shared/ownership/model/finding.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { toLineRange } from "../../applyUnit/plan/public.ts";
-import type { DryRunProposal, DryRunReport, ExplainedWrite, FileFinding } from "../../applyUnit/types/public.ts";
+import { toLineRange } from "../../applyPlan/plan/public.ts";
+import type { DryRunProposal, DryRunReport, ExplainedWrite, FileFinding } from "../../applyPlan/types/public.ts";
 import { buildWriteDiff } from "../../checks/printers/public.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {

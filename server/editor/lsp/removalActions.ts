@@ -14,7 +14,7 @@ import {
   reviewCommand,
 } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import type { LocatedUnownedField, UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import type { LocatedUnownedField, UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { composeRemovalTitle } from "../../checks/resolutions/public.ts";
 import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle } from "../views/review.ts";

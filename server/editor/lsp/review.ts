@@ -16,8 +16,8 @@ import {
   reviewRequest,
 } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { takeFingerprint } from "../../applyUnit/queries/public.ts";
-import type { Resolution, UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import { takeFingerprint } from "../../applyPlan/queries/public.ts";
+import type { Resolution, UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { writeCommandFiles } from "../../changeSet/migrate/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
 import type { Session } from "../session/model.ts";

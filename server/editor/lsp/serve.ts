@@ -10,7 +10,7 @@ import {
   type WorkspaceFolder,
 } from "vscode-languageserver";
 import { fetchHostNotAllowedNotification, releaseConsentNotification } from "../../../shared/messages.ts";
-import type { SessionOptions } from "../../applyUnit/types/public.ts";
+import type { SessionOptions } from "../../applyPlan/types/public.ts";
 import type { Cluster, Log, SignInHost } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { Session } from "../session/model.ts";

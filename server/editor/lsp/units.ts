@@ -26,8 +26,8 @@ import {
   getViewObjectId,
   listFindingsForEditor,
   toFileLocation,
-} from "../../applyUnit/plan/public.ts";
-import { buildLiveObjectResponse } from "../../applyUnit/queries/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import { buildLiveObjectResponse } from "../../applyPlan/queries/public.ts";
 import { printBeforeAndAfter } from "../../checks/printers/public.ts";
 import { describeHarmfulChanges } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";

@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import type { CodeAction, CreateFile, RenameFile, TextDocumentEdit, TextEdit } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import type { EditedFile } from "../../../shared/protocol/review.ts";
-import type { Approved, FileEdits, FileFix } from "../../applyUnit/types/public.ts";
+import type { Approved, FileEdits, FileFix } from "../../applyPlan/types/public.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { toFilePath } from "./editorSettings.ts";
 import { toProtocolRange } from "./protocol.ts";

@@ -6,10 +6,10 @@ import { endOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { getHunkPathInFile } from "../../../shared/ownership/wording/buildFieldDiff.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { listObjectsOfFile } from "../../applyUnit/analysis/public.ts";
-import type { LocatedObject, OpenFile } from "../../applyUnit/openFiles/public.ts";
-import { type QueryContext, rankScopes } from "../../applyUnit/queries/public.ts";
-import type { FileFinding } from "../../applyUnit/types/public.ts";
+import { listObjectsOfFile } from "../../applyPlan/analysis/public.ts";
+import type { LocatedObject, OpenFile } from "../../applyPlan/openFiles/public.ts";
+import { type QueryContext, rankScopes } from "../../applyPlan/queries/public.ts";
+import type { FileFinding } from "../../applyPlan/types/public.ts";
 import {
   buildDisputeDiff,
   type Dispute,

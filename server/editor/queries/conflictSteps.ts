@@ -3,10 +3,10 @@
  * rendered or simulated.
  */
 
-import { type FileAnalyzer, locateDocumentFindings } from "../../applyUnit/analysis/public.ts";
-import { locateFindingInFile, type UnitBuild } from "../../applyUnit/builds/public.ts";
-import type { LocatedObject, OpenFile } from "../../applyUnit/openFiles/public.ts";
-import type { LensStep } from "../../applyUnit/types/public.ts";
+import { type FileAnalyzer, locateDocumentFindings } from "../../applyPlan/analysis/public.ts";
+import { locateFindingInFile, type UnitBuild } from "../../applyPlan/builds/public.ts";
+import type { LocatedObject, OpenFile } from "../../applyPlan/openFiles/public.ts";
+import type { LensStep } from "../../applyPlan/types/public.ts";
 import { applyConflict } from "../../checks/rules/public.ts";
 
 /** The conflicts to locate are limited, because finding the source of one may parse its object again. */

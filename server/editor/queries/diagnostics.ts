@@ -1,15 +1,15 @@
 /** The findings shown in an open file. */
 
-import { listBuilds, listDocumentsFromFile, type UnitBuild } from "../../applyUnit/builds/public.ts";
-import type { OpenFile } from "../../applyUnit/openFiles/public.ts";
-import { isDecidedByComparison } from "../../applyUnit/plan/public.ts";
+import { listBuilds, listDocumentsFromFile, type UnitBuild } from "../../applyPlan/builds/public.ts";
+import type { OpenFile } from "../../applyPlan/openFiles/public.ts";
+import { isDecidedByComparison } from "../../applyPlan/plan/public.ts";
 import {
   listShownFindings,
   listUnitFindingsIn,
   outlineFileUnits,
   type QueryContext,
-} from "../../applyUnit/queries/public.ts";
-import type { FileFinding, Plan } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/queries/public.ts";
+import type { FileFinding, Plan } from "../../applyPlan/types/public.ts";
 
 /**
  * The most objects that a file may have for its diagnostics to be computed ahead of the rest of its overlay. A larger

@@ -2,7 +2,7 @@
 
 import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
 import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { type FileAnalyzer, listFixesInRange } from "../../applyUnit/analysis/public.ts";
+import { type FileAnalyzer, listFixesInRange } from "../../applyPlan/analysis/public.ts";
 import {
   adaptHoverToSource,
   buildOverriddenValueHover,
@@ -11,9 +11,9 @@ import {
   listBuilds,
   listFindingsFromFile,
   type UnitBuild,
-} from "../../applyUnit/builds/public.ts";
-import { approveUnrendered } from "../../applyUnit/edits/public.ts";
-import { toSavedAnswer, usesEmbeddedManagedFields } from "../../applyUnit/liveState/public.ts";
+} from "../../applyPlan/builds/public.ts";
+import { approveUnrendered } from "../../applyPlan/edits/public.ts";
+import { toSavedAnswer, usesEmbeddedManagedFields } from "../../applyPlan/liveState/public.ts";
 import {
   hasUnparsedRanges,
   isComparedWithLive,
@@ -22,13 +22,13 @@ import {
   mapRangeToCurrentText,
   type OpenFile,
   type YamlDocument,
-} from "../../applyUnit/openFiles/public.ts";
+} from "../../applyPlan/openFiles/public.ts";
 import {
   describeObjectVerdict,
   explainSkippedFileRole,
   formatNotChecked,
   listFindings,
-} from "../../applyUnit/plan/public.ts";
+} from "../../applyPlan/plan/public.ts";
 import {
   isRenderedPosition,
   listFixesInScope,
@@ -36,8 +36,8 @@ import {
   planEnclosingUnit,
   type QueryContext,
   type ReadObject,
-} from "../../applyUnit/queries/public.ts";
-import type { DryRunReport, LocatedHover, Plan, PlannedObject, ProposedFix } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/queries/public.ts";
+import type { DryRunReport, LocatedHover, Plan, PlannedObject, ProposedFix } from "../../applyPlan/types/public.ts";
 import { exportFixName, listHoverLinkFixes } from "../../checks/fixes/public.ts";
 import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../../checks/hovers/public.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";

@@ -1,7 +1,7 @@
 /** What an open file's own lenses and those of the commit have in common. */
 
-import { countOtherErrors, describeObjections, getVerdict } from "../../applyUnit/plan/public.ts";
-import type { Gap, LensStep, LocatedLens, Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import { countOtherErrors, describeObjections, getVerdict } from "../../applyPlan/plan/public.ts";
+import type { Gap, LensStep, LocatedLens, Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 
 type Marks = Pick<LocatedLens, "isFailure" | "isUnchanged" | "isOnlyConflicts">;
 

@@ -5,9 +5,9 @@
 
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { listObjectsOfFile } from "../../applyUnit/analysis/public.ts";
-import { isOwnUnit, listDocumentsFromFile, mapLensesToSourceFile } from "../../applyUnit/builds/public.ts";
-import { findDocumentAt, type OpenFile } from "../../applyUnit/openFiles/public.ts";
+import { listObjectsOfFile } from "../../applyPlan/analysis/public.ts";
+import { isOwnUnit, listDocumentsFromFile, mapLensesToSourceFile } from "../../applyPlan/builds/public.ts";
+import { findDocumentAt, type OpenFile } from "../../applyPlan/openFiles/public.ts";
 import {
   appendVerdict,
   describeObjectVerdict,
@@ -18,9 +18,9 @@ import {
   isDeferred,
   listFailures,
   rankByUrgency,
-} from "../../applyUnit/plan/public.ts";
-import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../applyUnit/queries/public.ts";
-import type { LocatedLens, Plan, PlanAction, PlannedObject } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../applyPlan/queries/public.ts";
+import type { LocatedLens, Plan, PlanAction, PlannedObject } from "../../applyPlan/types/public.ts";
 import { getToolProfile, startsNothing } from "../../desiredState/deployers/public.ts";
 import { listConflictSteps } from "./conflictSteps.ts";
 import { listGapSteps, markObjectLens, markUnitLens } from "./lensMarks.ts";

@@ -14,9 +14,9 @@ import type { OriginSource } from "../../../shared/ownership/model/origin.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { findPlaceOfChange } from "../../../shared/ownership/wording/originText.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { LocatedObject, OpenFile } from "../../applyUnit/openFiles/public.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
-import { type ReadObject, readDeployingUnits } from "../../applyUnit/queries/public.ts";
+import type { LocatedObject, OpenFile } from "../../applyPlan/openFiles/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
+import { type ReadObject, readDeployingUnits } from "../../applyPlan/queries/public.ts";
 import type { Hover, OriginDetails, TracedField } from "../../checks/hovers/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {

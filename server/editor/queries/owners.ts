@@ -6,10 +6,10 @@ import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/
 import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
-import type { FileAnalyzer } from "../../applyUnit/analysis/public.ts";
-import { listBuilds, type UnitBuild } from "../../applyUnit/builds/public.ts";
-import { mapOffsetToLastParse, type OpenFile, type YamlDocument } from "../../applyUnit/openFiles/public.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import type { FileAnalyzer } from "../../applyPlan/analysis/public.ts";
+import { listBuilds, type UnitBuild } from "../../applyPlan/builds/public.ts";
+import { mapOffsetToLastParse, type OpenFile, type YamlDocument } from "../../applyPlan/openFiles/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import { describeLineOwners } from "../../checks/hovers/public.ts";
 import type { FieldSource } from "../../desiredState/render/public.ts";
 import type { LocatedFieldOwners } from "../session/model.ts";

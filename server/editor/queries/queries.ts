@@ -5,7 +5,7 @@
 
 import { fileURLToPath } from "node:url";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
-import { findHelmReleaseOfObject } from "../../applyUnit/liveState/public.ts";
+import { findHelmReleaseOfObject } from "../../applyPlan/liveState/public.ts";
 import {
   buildLiveObjectDocument,
   compareField,
@@ -17,8 +17,8 @@ import {
   previewMigration,
   type QueryContext,
   tryField,
-} from "../../applyUnit/queries/public.ts";
-import type { ObjectQueries } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/queries/public.ts";
+import type { ObjectQueries } from "../../applyPlan/types/public.ts";
 import type { EditorQueries } from "../session/model.ts";
 import { findConflictDiff, listLiveValues } from "./conflictDiffs.ts";
 import { listDiagnostics } from "./diagnostics.ts";

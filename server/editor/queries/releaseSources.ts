@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import type { OriginSource } from "../../../shared/ownership/model/origin.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { type ApplyUnit, createReleaseUnit } from "../../desiredState/deployers/public.ts";
 import { isWithin, projectConfigName } from "../../io/files/public.ts";

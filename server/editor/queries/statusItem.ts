@@ -23,8 +23,8 @@ import {
   listPatchWarnings,
   listVerdictLines,
   needsApplierChoice,
-} from "../../applyUnit/plan/public.ts";
-import type { Plan, PlanAction, PlannedObject } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Plan, PlanAction, PlannedObject } from "../../applyPlan/types/public.ts";
 
 export interface PlanStatus extends StatusBarState {
   /**

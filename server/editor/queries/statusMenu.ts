@@ -16,24 +16,24 @@ import { getApplyMethod, mayApplyManifests } from "../../../shared/ownership/own
 import { describeLiveSource, describeNamespaceOrigin } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { listObjectsOfFile } from "../../applyUnit/analysis/public.ts";
-import { listBuilds, locateObjectSource, type UnitBuild } from "../../applyUnit/builds/public.ts";
-import { findHelmReleaseOfObject } from "../../applyUnit/liveState/public.ts";
-import { isComparedWithLive, type LocatedObject, type OpenFile } from "../../applyUnit/openFiles/public.ts";
+import { listObjectsOfFile } from "../../applyPlan/analysis/public.ts";
+import { listBuilds, locateObjectSource, type UnitBuild } from "../../applyPlan/builds/public.ts";
+import { findHelmReleaseOfObject } from "../../applyPlan/liveState/public.ts";
+import { isComparedWithLive, type LocatedObject, type OpenFile } from "../../applyPlan/openFiles/public.ts";
 import {
   getVerdict,
   listFindingsForEditor,
   needsApplierChoice,
   toFileLocation,
   toUri,
-} from "../../applyUnit/plan/public.ts";
+} from "../../applyPlan/plan/public.ts";
 import {
   outlineFileUnits,
   planEnclosingUnit,
   planOpenFile,
   type QueryContext,
-} from "../../applyUnit/queries/public.ts";
-import type { LiveStatus, Plan } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/queries/public.ts";
+import type { LiveStatus, Plan } from "../../applyPlan/types/public.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
 import type { ResolvedProjectConfig } from "../../io/files/public.ts";

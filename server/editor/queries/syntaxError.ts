@@ -4,9 +4,9 @@ import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { ManifestDocument } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { memoize } from "../../../shared/util/collections.ts";
-import type { OpenFile, YamlDocument } from "../../applyUnit/openFiles/public.ts";
-import { createSyntaxFinding, locateSyntaxError } from "../../applyUnit/plan/public.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import type { OpenFile, YamlDocument } from "../../applyPlan/openFiles/public.ts";
+import { createSyntaxFinding, locateSyntaxError } from "../../applyPlan/plan/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import type { FileRole } from "../../io/files/public.ts";
 import type { FileSyntaxError } from "../store/model.ts";
 

@@ -6,9 +6,9 @@
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { findUnitProblem, isOwnUnit } from "../../applyUnit/builds/public.ts";
-import { isLiveDumpWithoutFindings } from "../../applyUnit/liveState/public.ts";
-import type { OpenFile } from "../../applyUnit/openFiles/public.ts";
+import { findUnitProblem, isOwnUnit } from "../../applyPlan/builds/public.ts";
+import { isLiveDumpWithoutFindings } from "../../applyPlan/liveState/public.ts";
+import type { OpenFile } from "../../applyPlan/openFiles/public.ts";
 import {
   estimatedRemovalsNote,
   formatNotChecked,
@@ -16,13 +16,13 @@ import {
   getVerdict,
   listSkippedDocuments,
   prefixUnitName,
-} from "../../applyUnit/plan/public.ts";
+} from "../../applyPlan/plan/public.ts";
 import {
   outlineFileUnits,
   type PlannedFileUnit,
   planEnclosingUnit,
   type QueryContext,
-} from "../../applyUnit/queries/public.ts";
+} from "../../applyPlan/queries/public.ts";
 import { isChartRole } from "../../io/files/public.ts";
 import { describePlanStatus, iconsByUrgency, type PlanStatus, rankIcon } from "./statusItem.ts";
 

@@ -13,7 +13,7 @@ import type {
 } from "../../../shared/messages.ts";
 import type { FieldOwners } from "../../../shared/protocol/owners.ts";
 import type { FieldComparison, ReviewFocus } from "../../../shared/protocol/review.ts";
-import type { TriedField } from "../../applyUnit/queries/public.ts";
+import type { TriedField } from "../../applyPlan/queries/public.ts";
 import type {
   DryRunProposal,
   DryRunReport,
@@ -26,7 +26,7 @@ import type {
   RemoveUnownedFieldsOptions,
   SessionHost,
   UnownedFieldRemoval,
-} from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/types/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { ChangesQueries } from "../background/model.ts";
 import type { FileSyntaxError, ShownPlansFinder } from "../store/model.ts";

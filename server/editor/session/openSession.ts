@@ -1,8 +1,8 @@
 /** Wires the disk, the catalog, the analysis and the editor's queries together. */
 
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
-import { createUnitSession } from "../../applyUnit/session/session.ts";
-import type { SessionOptions } from "../../applyUnit/types/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
+import { createUnitSession } from "../../applyPlan/session/session.ts";
+import type { SessionOptions } from "../../applyPlan/types/public.ts";
 import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../changeSet/planner/public.ts";
 import { createSharedKustomizeOutputs } from "../../desiredState/render/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";

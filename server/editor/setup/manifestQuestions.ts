@@ -7,13 +7,13 @@ import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.t
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import type { UnitBuild } from "../../applyUnit/builds/public.ts";
+import type { UnitBuild } from "../../applyPlan/builds/public.ts";
 import {
   findMissingObjects,
   formatNamespaces,
   listCommandSnapshots,
   searchOtherNamespaces,
-} from "../../applyUnit/queries/public.ts";
+} from "../../applyPlan/queries/public.ts";
 import { isWithin } from "../../io/files/public.ts";
 import type { ManifestDeployment, ManifestInput } from "./deployments.ts";
 import { toEntry } from "./entries.ts";

@@ -1,7 +1,7 @@
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { ProposedEntry } from "../../../shared/messages.ts";
-import type { OpenFile } from "../../applyUnit/openFiles/public.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import type { OpenFile } from "../../applyPlan/openFiles/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import type { ValueDigests } from "./valueDigests.ts";
 
 /** Asks how an open file is deployed, where a guess would decide its verdict. */

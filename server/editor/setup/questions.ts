@@ -3,9 +3,9 @@
 import path from "node:path";
 import type { ClusterHelmRelease, PastedCommandResponse } from "../../../shared/messages.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import type { UnitBuild } from "../../applyUnit/builds/public.ts";
-import type { OpenFile } from "../../applyUnit/openFiles/public.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import type { UnitBuild } from "../../applyPlan/builds/public.ts";
+import type { OpenFile } from "../../applyPlan/openFiles/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import { getDisplayName, isChartRole, isWithin, projectConfigName, toSlashes } from "../../io/files/public.ts";
 import { type ProposedDeployment, resolveDeployment } from "./deployments.ts";
 import { toReleaseEntry } from "./entries.ts";

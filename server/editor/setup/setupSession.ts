@@ -12,8 +12,8 @@
 import type { PastedCommandResponse, StatusBarState } from "../../../shared/messages.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
-import type { LensStep, LocatedLens, ProposalLink } from "../../applyUnit/types/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
+import type { LensStep, LocatedLens, ProposalLink } from "../../applyPlan/types/public.ts";
 import { projectConfigName } from "../../io/files/public.ts";
 import { needsHelmReleaseChoice } from "../queries/unitStatus.ts";
 import type { Session } from "../session/model.ts";

@@ -1,9 +1,9 @@
 /** Offers the releases that a chart has in the cluster, where those that the repository declares cannot be read. */
 
 import path from "node:path";
-import { type FileUnit, isOwnUnit } from "../../applyUnit/builds/public.ts";
-import type { OpenFile } from "../../applyUnit/openFiles/public.ts";
-import type { QueryContext } from "../../applyUnit/queries/public.ts";
+import { type FileUnit, isOwnUnit } from "../../applyPlan/builds/public.ts";
+import type { OpenFile } from "../../applyPlan/openFiles/public.ts";
+import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import { isChartRole, isWithin } from "../../io/files/public.ts";
 import type { SetupQuestion, SetupScope } from "./model.ts";

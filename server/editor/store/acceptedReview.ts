@@ -12,7 +12,7 @@ import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { getCommandContext } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { ReviewProgress } from "../../../shared/protocol/review.ts";
 import { identifyPath } from "../../../shared/typed/atPath.ts";
-import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import type { UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { listConsequencesOfApply, withApplyOptions } from "../../checks/resolutions/public.ts";
 import { listConsequences } from "../../checks/rules/public.ts";
 import { listChosenValues, listUnmetParts, type UnmetChoice } from "./chosenValues.ts";

@@ -14,7 +14,7 @@ import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../shared/ownership
 import { splitDifference } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import type { UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 
 export interface ChosenValue {

@@ -15,8 +15,8 @@ import {
   listOccurrences,
   losesData,
   toUri,
-} from "../../applyUnit/plan/public.ts";
-import type { FileFinding, Plan, PlanFinding } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { FileFinding, Plan, PlanFinding } from "../../applyPlan/types/public.ts";
 import {
   hasIgnoreComment,
   removesObject,

@@ -5,7 +5,7 @@
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import type { FileFinding } from "../../applyUnit/types/public.ts";
+import type { FileFinding } from "../../applyPlan/types/public.ts";
 import { identifyFinding } from "./combinedFindings.ts";
 
 /** Marks the echoes whose original finding is shown. `listOpenFindings` returns no findings for a closed file. */

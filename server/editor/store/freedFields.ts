@@ -8,7 +8,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners/owners.ts";
-import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import type { UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { findManualOwnership } from "../../checks/rules/public.ts";
 import { isNameOf } from "./chosenValues.ts";
 

@@ -1,6 +1,6 @@
 /** The types of the store from which every surface of the editor reads its plans. */
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Gap, Plan, UnitFinding } from "../../applyUnit/types/public.ts";
+import type { Gap, Plan, UnitFinding } from "../../applyPlan/types/public.ts";
 import type { Changes } from "../background/model.ts";
 
 /**

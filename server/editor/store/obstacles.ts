@@ -6,8 +6,8 @@
  */
 
 import { truncate } from "../../../shared/util/text.ts";
-import { createSyntaxFinding, getVerdict } from "../../applyUnit/plan/public.ts";
-import type { Gap, Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import { createSyntaxFinding, getVerdict } from "../../applyPlan/plan/public.ts";
+import type { Gap, Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import type { RepositoryComparison } from "../background/model.ts";
 import { describeClusterFailure } from "../queries/statusItem.ts";
 import type { Obstacle, ShownPlans } from "./model.ts";

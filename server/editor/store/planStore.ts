@@ -13,8 +13,8 @@
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import { getVerdict, getViewObjectId } from "../../applyUnit/plan/public.ts";
-import type { ObjectQueries, Plan, PlanOptions, SessionHost } from "../../applyUnit/types/public.ts";
+import { getVerdict, getViewObjectId } from "../../applyPlan/plan/public.ts";
+import type { ObjectQueries, Plan, PlanOptions, SessionHost } from "../../applyPlan/types/public.ts";
 import { readTextFile } from "../../io/files/public.ts";
 import type { Changes, ChangesQueries } from "../background/model.ts";
 import { selectFilePlans } from "../views/changes/filePlans.ts";

@@ -10,8 +10,8 @@
  */
 
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
-import { getVerdict, isForOtherCluster, listFindings, losesData } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import { getVerdict, isForOtherCluster, listFindings, losesData } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { Changes } from "../background/model.ts";

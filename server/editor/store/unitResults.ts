@@ -1,7 +1,7 @@
 /** Lists the units of Check Workspace and of the open files. Each object appears once, in the plan chosen for it. */
 
-import { getViewObjectId } from "../../applyUnit/plan/public.ts";
-import type { Plan } from "../../applyUnit/types/public.ts";
+import { getViewObjectId } from "../../applyPlan/plan/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import type { PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
 import { chooseUnitPlan, findCommitPlan, findCoveringPlan } from "./shownPlans.ts";
 

@@ -1,13 +1,13 @@
 /** Runs Check Workspace, and runs it again when its files change. */
 
-import { assemblePlan } from "../../applyUnit/plan/public.ts";
+import { assemblePlan } from "../../applyPlan/plan/public.ts";
 import type {
   InputFileText,
   OwnershipService,
   Plan,
   PlanOptions,
   PredictionCache,
-} from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/types/public.ts";
 import { createPredictionCache } from "../../changeSet/planner/public.ts";
 import { createFilesUnit } from "../../desiredState/deployers/public.ts";
 import { getErrorCode, isMissingPathError } from "../../io/files/public.ts";

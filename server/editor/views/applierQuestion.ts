@@ -3,7 +3,7 @@
 import { writesWholeObjects } from "../../../shared/ownership/owners/managers.ts";
 import type { ApplierQuestion } from "../../../shared/protocol/review.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import type { UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { listApplierChoices } from "../queries/statusMenu.ts";
 
 /** Undefined unless an unknown applier keeps fields from being removed. */

@@ -20,8 +20,8 @@ import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
-import { makeIdsUnique, toFileLocation } from "../../applyUnit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+import { makeIdsUnique, toFileLocation } from "../../applyPlan/plan/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { isTooLargeToPrint, listFieldOwners, type OwnedField } from "../../checks/printers/public.ts";
 import { createNote } from "./unitTree.ts";
 

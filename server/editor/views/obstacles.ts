@@ -3,8 +3,8 @@
 import { containsOffset } from "../../../shared/manifest/model.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { formatNotChecked } from "../../applyUnit/plan/public.ts";
-import type { LocatedLens } from "../../applyUnit/types/public.ts";
+import { formatNotChecked } from "../../applyPlan/plan/public.ts";
+import type { LocatedLens } from "../../applyPlan/types/public.ts";
 import { listGapSteps } from "../queries/lensMarks.ts";
 import type { Obstacle } from "../store/model.ts";
 

@@ -18,8 +18,8 @@ import {
   isUnitFailure,
   makeIdsUnique,
   toFileLocation,
-} from "../../applyUnit/plan/public.ts";
-import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import { composeDiff, type ObjectBeforeAndAfter } from "../../checks/printers/public.ts";
 import { applyConflict } from "../../checks/rules/public.ts";
 import { isComparedWithBase } from "./unitTree.ts";

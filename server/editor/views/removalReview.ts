@@ -3,7 +3,7 @@
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { type RemovalSummary, type ReviewRow, removeChoice } from "../../../shared/protocol/review.ts";
 import { capitalize, formatList, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
-import type { LocatedUnownedField, ReviewedDispute, UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import type { LocatedUnownedField, ReviewedDispute, UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { groupChanges, type ReviewContent } from "./review.ts";
 import { describeRemovalCost, listRowRemarks } from "./reviewRemarks.ts";
 

@@ -2,9 +2,9 @@
 
 import type { ConsequenceGroup, Review, ReviewProblem, ReviewRow } from "../../../shared/protocol/review.ts";
 import { formatCount, formatList, replaceUnsafeCharacters, toSanitizedLine } from "../../../shared/util/text.ts";
-import { hideChanges } from "../../applyUnit/masking/public.ts";
-import { describeOpenChoices, describeWhatNewClusterLacks } from "../../applyUnit/queries/public.ts";
-import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import { hideChanges } from "../../applyPlan/masking/public.ts";
+import { describeOpenChoices, describeWhatNewClusterLacks } from "../../applyPlan/queries/public.ts";
+import type { UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { exportFixName } from "../../checks/fixes/public.ts";
 import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
 import { buildApplierQuestion } from "./applierQuestion.ts";

@@ -6,8 +6,8 @@ import type { Intent, Reversion } from "../../../shared/intents.ts";
 import { composeShortHeadline, type FindingStatement } from "../../../shared/ownership/model/finding.ts";
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { capitalize, formatCount, formatList } from "../../../shared/util/text.ts";
-import { describeCaveats } from "../../applyUnit/queries/public.ts";
-import type { Resolution, ReviewedDispute, ReviewNotice } from "../../applyUnit/types/public.ts";
+import { describeCaveats } from "../../applyPlan/queries/public.ts";
+import type { Resolution, ReviewedDispute, ReviewNotice } from "../../applyPlan/types/public.ts";
 import { droppedEditWords, type RemovalCost } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 

@@ -13,7 +13,7 @@ import type {
   ReviewedDispute,
   ReviewNotice,
   UnownedFieldRemoval,
-} from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/types/public.ts";
 import { describeSettlement, listNoticeRemarks, listRowRemarks, listWarnings } from "./reviewRemarks.ts";
 
 const groupsByCause: Readonly<Partial<Record<LocatedUnownedField["cause"], string>>> = {

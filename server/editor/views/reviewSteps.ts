@@ -2,8 +2,8 @@
 
 import type { ReviewStep } from "../../../shared/protocol/review.ts";
 import { capitalize, toSanitizedLine } from "../../../shared/util/text.ts";
-import { listRemainingSteps, type RemainingStep } from "../../applyUnit/queries/public.ts";
-import type { UnownedFieldRemoval } from "../../applyUnit/types/public.ts";
+import { listRemainingSteps, type RemainingStep } from "../../applyPlan/queries/public.ts";
+import type { UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { describeOptionStep } from "../../checks/resolutions/public.ts";
 
 interface CommandLines {

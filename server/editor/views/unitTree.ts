@@ -16,8 +16,8 @@ import {
   rankByUrgency,
   toFileLocation,
   toUri,
-} from "../../applyUnit/plan/public.ts";
-import type { Gap, Plan, PlannedObject } from "../../applyUnit/types/public.ts";
+} from "../../applyPlan/plan/public.ts";
+import type { Gap, Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { appendUnsaved } from "../queries/statusItem.ts";
 import type { UnitWithPlans } from "../store/model.ts";
 import { createPathShortener } from "./shortPaths.ts";

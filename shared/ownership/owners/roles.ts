@@ -7,7 +7,7 @@
  * what its name suggests, and last by a guess.
  *
  * `managerTable.ts` has every known name with its source, and `managers.ts` looks names up. `roleEvidence.ts` judges
- * the other managers by their fields, and `server/applyUnit/analysis/evidentControllers.ts` shares its findings between
+ * the other managers by their fields, and `server/applyPlan/analysis/evidentControllers.ts` shares its findings between
  * objects.
  */
 

@@ -1,6 +1,6 @@
 /** Plans a `check` in this process, where the object's snapshot can also be judged without the specific rules. */
 
-import { listFindings } from "../../../server/applyUnit/plan/public.ts";
+import { listFindings } from "../../../server/applyPlan/plan/public.ts";
 import { listDraftsOfRules } from "../../../server/checks/rules/check.ts";
 import { checkCommand } from "../../../server/cli/commands/check.ts";
 import type { CheckOptions } from "../../../server/cli/flags/arguments.ts";

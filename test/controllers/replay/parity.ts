@@ -3,10 +3,10 @@
  */
 import { deepStrictEqual, doesNotMatch, match, strictEqual } from "node:assert";
 import { join, relative } from "node:path";
-import { losesData } from "../../../server/applyUnit/plan/dataLoss.ts";
-import { listFindings } from "../../../server/applyUnit/plan/summary.ts";
-import type { PlanFinding } from "../../../server/applyUnit/types/findings.ts";
-import type { Plan } from "../../../server/applyUnit/types/plan.ts";
+import { losesData } from "../../../server/applyPlan/plan/dataLoss.ts";
+import { listFindings } from "../../../server/applyPlan/plan/summary.ts";
+import type { PlanFinding } from "../../../server/applyPlan/types/findings.ts";
+import type { Plan } from "../../../server/applyPlan/types/plan.ts";
 import type { Session } from "../../../server/editor/session/model.ts";
 import { openSession } from "../../../server/editor/session/openSession.ts";
 import { createPlanStore } from "../../../server/editor/store/planStore.ts";

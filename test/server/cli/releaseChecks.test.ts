@@ -3,7 +3,7 @@
  * with the real Helm.
  */
 import { expect, test } from "vitest";
-import { readLookup } from "../../../server/applyUnit/liveState/chartLookups.ts";
+import { readLookup } from "../../../server/applyPlan/liveState/chartLookups.ts";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";

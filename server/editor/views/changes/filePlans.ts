@@ -1,7 +1,7 @@
 /** Selects what the plan of the user's changes says about one file. */
 import { memoize } from "../../../../shared/util/collections.ts";
-import { isForOtherCluster, isUnitFailure, listFindings, losesData } from "../../../applyUnit/plan/public.ts";
-import type { Plan, PlanFinding } from "../../../applyUnit/types/public.ts";
+import { isForOtherCluster, isUnitFailure, listFindings, losesData } from "../../../applyPlan/plan/public.ts";
+import type { Plan, PlanFinding } from "../../../applyPlan/types/public.ts";
 import type { Changes } from "../../background/model.ts";
 
 /** Returns the same array for as long as the plans are the same, so that callers can memoize on it. */

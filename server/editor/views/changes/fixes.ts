@@ -4,9 +4,9 @@
  */
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { getStandaloneCommand } from "../../../../shared/ownership/model/finding.ts";
-import { approveUnrendered, noEdits } from "../../../applyUnit/edits/public.ts";
-import { listOccurrences } from "../../../applyUnit/plan/public.ts";
-import type { FileFix, Plan } from "../../../applyUnit/types/public.ts";
+import { approveUnrendered, noEdits } from "../../../applyPlan/edits/public.ts";
+import { listOccurrences } from "../../../applyPlan/plan/public.ts";
+import type { FileFix, Plan } from "../../../applyPlan/types/public.ts";
 import { toShownFinding } from "../../store/combinedFindings.ts";
 import { listLossFixes } from "./lossFixes.ts";
 

@@ -17,8 +17,8 @@ import {
   losesData,
   prefixUnitName,
   rankByUrgency,
-} from "../../../applyUnit/plan/public.ts";
-import type { LensStep, LocatedLens, Plan, PlanAction, PlannedObject } from "../../../applyUnit/types/public.ts";
+} from "../../../applyPlan/plan/public.ts";
+import type { LensStep, LocatedLens, Plan, PlanAction, PlannedObject } from "../../../applyPlan/types/public.ts";
 import { listGapSteps, markObjectLens, markUnitLens } from "../../queries/lensMarks.ts";
 import type { ShownPlans } from "../../store/model.ts";
 import { isComparedWithBase } from "../unitTree.ts";

@@ -7,8 +7,8 @@ import { basename } from "node:path";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { approveUndo, approveUnrendered } from "../../../applyUnit/edits/public.ts";
-import { findRestatedLosses, listOccurrences, losesData } from "../../../applyUnit/plan/public.ts";
+import { approveUndo, approveUnrendered } from "../../../applyPlan/edits/public.ts";
+import { findRestatedLosses, listOccurrences, losesData } from "../../../applyPlan/plan/public.ts";
 import type {
   FileEdits,
   FileFix,
@@ -17,7 +17,7 @@ import type {
   LocatedHover,
   Plan,
   PlanFinding,
-} from "../../../applyUnit/types/public.ts";
+} from "../../../applyPlan/types/public.ts";
 import { toShownFinding } from "../../store/combinedFindings.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Separates what the user's changes cause from the errors that were already there. */
 
-import { listFindings } from "../../../applyUnit/plan/public.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../../applyUnit/types/public.ts";
+import { listFindings } from "../../../applyPlan/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../../applyPlan/types/public.ts";
 import type { Changes } from "../../background/model.ts";
 
 export function isOldError({ isPreexisting, severity }: PlanFinding): boolean {

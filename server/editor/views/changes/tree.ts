@@ -33,14 +33,14 @@ import {
   selectUncountedFiles,
   toFileLocation,
   toUri,
-} from "../../../applyUnit/plan/public.ts";
+} from "../../../applyPlan/plan/public.ts";
 import type {
   ChangedFile,
   Plan,
   PlanFinding,
   PlannedObject,
   UnappliedChange,
-} from "../../../applyUnit/types/public.ts";
+} from "../../../applyPlan/types/public.ts";
 import { applyConflict, removesObject } from "../../../checks/rules/public.ts";
 import { getToolProfile } from "../../../desiredState/deployers/public.ts";
 import type { Changes } from "../../background/model.ts";

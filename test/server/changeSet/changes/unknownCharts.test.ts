@@ -6,7 +6,7 @@
 
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { PlanFinding } from "../../../../server/applyUnit/types/findings.ts";
+import type { PlanFinding } from "../../../../server/applyPlan/types/findings.ts";
 import { withUnknownData } from "../../../../server/changeSet/changes/unknownCharts.ts";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { warn } from "../../../../shared/ownership/model/finding.ts";

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { maxBatchDocuments } from "../../../../server/applyUnit/openFiles/documentCache.ts";
+import { maxBatchDocuments } from "../../../../server/applyPlan/openFiles/documentCache.ts";
 import * as unitTree from "../../../../server/changeSet/selection/unitTree.ts";
 import * as checks from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";

@@ -9,7 +9,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import type { FileFinding, ObjectFinding } from "../../../../server/applyUnit/types/findings.ts";
+import type { FileFinding, ObjectFinding } from "../../../../server/applyPlan/types/findings.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { cases, has, readCase, sessionOf } from "../../../cases/page.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseRequestBody } from "../../../../server/applyUnit/queries/writes.ts";
+import { parseRequestBody } from "../../../../server/applyPlan/queries/writes.ts";
 import {
   buildWriteDiff,
   describeChangedFields,

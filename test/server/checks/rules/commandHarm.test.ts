@@ -28,8 +28,8 @@ const modelsByFile: Readonly<Record<string, string>> = {
   "server/editor/views/reviewDifferences.ts": "it restores only the value that the review's trial had after the apply",
   "server/io/cluster/config/signInAdvice.ts":
     "it names commands that sign in or read, which never write to the cluster",
-  "server/applyUnit/edits/neededFlags.ts": "it quotes flags with which the upgrade was simulated",
-  "server/applyUnit/queries/resolutions/helmLine.ts": "it is the upgrade whose consequences the review has simulated",
+  "server/applyPlan/edits/neededFlags.ts": "it quotes flags with which the upgrade was simulated",
+  "server/applyPlan/queries/resolutions/helmLine.ts": "it is the upgrade whose consequences the review has simulated",
   "shared/deployCommand/printCommand.ts": "it only quotes the words of the user's own command",
 };
 

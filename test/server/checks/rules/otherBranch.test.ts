@@ -1,7 +1,7 @@
 /** A hotfix that was kept and applied from one branch, seen from a branch that never had its value. */
 
 import { describe, expect, test } from "vitest";
-import { requestHistory } from "../../../../server/applyUnit/analysis/historyRequests.ts";
+import { requestHistory } from "../../../../server/applyPlan/analysis/historyRequests.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { historyOf } from "../../../support/commitHistory.ts";

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { hidePlan } from "../../../../server/applyUnit/masking/public.ts";
-import { assemblePlan } from "../../../../server/applyUnit/plan/fragment.ts";
-import { estimatedRemovalsNote } from "../../../../server/applyUnit/plan/planFile.ts";
-import type { ObjectFinding, PlanFinding } from "../../../../server/applyUnit/types/findings.ts";
-import type { Plan } from "../../../../server/applyUnit/types/plan.ts";
-import type { PlannedObject } from "../../../../server/applyUnit/types/plannedObject.ts";
+import { hidePlan } from "../../../../server/applyPlan/masking/public.ts";
+import { assemblePlan } from "../../../../server/applyPlan/plan/fragment.ts";
+import { estimatedRemovalsNote } from "../../../../server/applyPlan/plan/planFile.ts";
+import type { ObjectFinding, PlanFinding } from "../../../../server/applyPlan/types/findings.ts";
+import type { Plan } from "../../../../server/applyPlan/types/plan.ts";
+import type { PlannedObject } from "../../../../server/applyPlan/types/plannedObject.ts";
 import type { PlanRun } from "../../../../server/cli/model.ts";
 import { buildJsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { listStderrNotes } from "../../../../server/cli/reports/notes.ts";

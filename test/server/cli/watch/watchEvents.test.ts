@@ -3,7 +3,7 @@
  * server.
  */
 import { expect, test } from "vitest";
-import { createHiddenComparison } from "../../../../server/applyUnit/masking/public.ts";
+import { createHiddenComparison } from "../../../../server/applyPlan/masking/public.ts";
 import { attributeChanges } from "../../../../server/cli/watch/attribution.ts";
 import { describeWatchEvent } from "../../../../server/cli/watch/eventText.ts";
 import { createFightTracker } from "../../../../server/cli/watch/fights.ts";

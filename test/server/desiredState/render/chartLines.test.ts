@@ -1,6 +1,6 @@
 /** Which line of an umbrella chart or a kustomization a deleted object is traced to. */
 import { expect, test } from "vitest";
-import { findChartOfLiveObject, type IncludedChart } from "../../../../server/applyUnit/analysis/chartLines.ts";
+import { findChartOfLiveObject, type IncludedChart } from "../../../../server/applyPlan/analysis/chartLines.ts";
 import { mapRangeThroughEdit } from "../../../../server/desiredState/render/typing.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 

@@ -1,7 +1,7 @@
 /** A squiggle's message has no advice. That, its warnings of harm and the notes are related information. */
 
 import { expect, test } from "vitest";
-import { withSafeAdvice } from "../../../../server/applyUnit/plan/toPlan.ts";
+import { withSafeAdvice } from "../../../../server/applyPlan/plan/toPlan.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { composeSquiggle, hasChoices } from "../../../../server/editor/lsp/squiggles.ts";
 import {

@@ -1,6 +1,6 @@
 /** Choosing an overlay from the live objects. */
 import { expect, test } from "vitest";
-import { chooseOverlayByCluster } from "../../../../server/applyUnit/builds/clusterEvidence.ts";
+import { chooseOverlayByCluster } from "../../../../server/applyPlan/builds/clusterEvidence.ts";
 import type { GitOpsObject } from "../../../../server/io/files/index/gitOps.ts";
 import { fromPlainJson, type Value } from "../../../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";

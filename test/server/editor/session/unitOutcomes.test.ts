@@ -1,6 +1,6 @@
 /** The editor shows a failing build as a squiggle, and follows `outOfScope`. */
 import { expect, test } from "vitest";
-import { summarize } from "../../../../server/applyUnit/plan/summary.ts";
+import { summarize } from "../../../../server/applyPlan/plan/summary.ts";
 import { startSession } from "../../../support/session.ts";
 
 const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\n";

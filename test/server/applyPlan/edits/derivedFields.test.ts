@@ -1,6 +1,6 @@
 /** A side effect goes unmentioned only if its own key says that it is a digest. */
 import { expect, test } from "vitest";
-import { isDerivedField } from "../../../../server/applyUnit/edits/compareRenderings.ts";
+import { isDerivedField } from "../../../../server/applyPlan/edits/compareRenderings.ts";
 import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 
 const inItem = (list: string, name: string, key: string): FieldPath => [

@@ -4,7 +4,7 @@
  * @module-tag spies
  */
 import { afterEach, expect, test, vi } from "vitest";
-import * as planning from "../../../../server/applyUnit/plan/planBuild.ts";
+import * as planning from "../../../../server/applyPlan/plan/planBuild.ts";
 import * as layers from "../../../../server/desiredState/render/kustomize/renderer.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { DryRunReport } from "../../../../server/applyUnit/types/plannedObject.ts";
+import type { DryRunReport } from "../../../../server/applyPlan/types/plannedObject.ts";
 import type { Session } from "../../../../server/editor/session/model.ts";
 import type { Cluster, DryRunAnswer, DryRunRequest, ObjectReadResult } from "../../../../server/io/cluster/ports.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { expect, test } from "vitest";
-import { toChartPath, toCommandPath } from "../../../../server/applyUnit/queries/resolutions/commandPaths.ts";
+import { toChartPath, toCommandPath } from "../../../../server/applyPlan/queries/resolutions/commandPaths.ts";
 
 const folder = path.resolve("/work/shop");
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createKubeconfigChangeDetector } from "../../../../server/applyUnit/liveState/clusters.ts";
+import { createKubeconfigChangeDetector } from "../../../../server/applyPlan/liveState/clusters.ts";
 import { description } from "../../../support/cluster.ts";
 
 const current = { kubeconfig: undefined, context: undefined, namespace: undefined };

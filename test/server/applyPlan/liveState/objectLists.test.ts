@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
-import type { SessionEnvironment } from "../../../../server/applyUnit/liveState/environment.ts";
-import { createLiveObjectListCache } from "../../../../server/applyUnit/liveState/objectLists.ts";
+import type { SessionEnvironment } from "../../../../server/applyPlan/liveState/environment.ts";
+import { createLiveObjectListCache } from "../../../../server/applyPlan/liveState/objectLists.ts";
 import type { ClusterTarget, ObjectList } from "../../../../server/io/cluster/ports.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 

@@ -1,4 +1,4 @@
-/** Collects what `applyUnit/masking` needs to know of an object once its snapshot is gone. */
+/** Collects what `applyPlan/masking` needs to know of an object once its snapshot is gone. */
 
 import { isMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withDryRunFacts } from "../../../../server/applyUnit/analysis/dryRunFacts.ts";
+import { withDryRunFacts } from "../../../../server/applyPlan/analysis/dryRunFacts.ts";
 import { listProblems } from "../../../../server/checks/rules/check.ts";
 import type { DryRunOutcome } from "../../../../shared/apply/dryRunOutcome.ts";
 import type { ApplyPolicy } from "../../../../shared/ownership/model/applyPolicy.ts";

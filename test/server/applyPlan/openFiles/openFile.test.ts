@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type FileConfig, findDocumentAt, OpenFile } from "../../../../server/applyUnit/openFiles/openFile.ts";
+import { type FileConfig, findDocumentAt, OpenFile } from "../../../../server/applyPlan/openFiles/openFile.ts";
 import { createGraph } from "../../../../server/io/caching/graph.ts";
 
 const surroundings: FileConfig = {

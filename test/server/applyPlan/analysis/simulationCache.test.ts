@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { simulateEditsCached } from "../../../../server/applyUnit/analysis/fileFixes.ts";
+import { simulateEditsCached } from "../../../../server/applyPlan/analysis/fileFixes.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";

@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
-import type { CrdLookup } from "../../../../server/applyUnit/liveState/crds.ts";
-import { createKindSchemaResolver } from "../../../../server/applyUnit/liveState/kinds.ts";
+import type { CrdLookup } from "../../../../server/applyPlan/liveState/crds.ts";
+import { createKindSchemaResolver } from "../../../../server/applyPlan/liveState/kinds.ts";
 import { createGraph } from "../../../../server/io/caching/graph.ts";
 import type { ClusterKind, ClusterTarget } from "../../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { listValueChanges } from "../../../../server/applyUnit/edits/renderedFix.ts";
-import { extendMergePatch } from "../../../../server/applyUnit/edits/strategies/mergePatch.ts";
+import { listValueChanges } from "../../../../server/applyPlan/edits/renderedFix.ts";
+import { extendMergePatch } from "../../../../server/applyPlan/edits/strategies/mergePatch.ts";
 import { fromPlainJson, type Value } from "../../../../shared/fieldpath/value.ts";
 
 function writePatch(apiVersion: string, before: object, after: object): Value | undefined {

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { hidePlan } from "../../../../server/applyUnit/masking/public.ts";
+import { hidePlan } from "../../../../server/applyPlan/masking/public.ts";
 import { buildJsonReport, type JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { createProgressLine } from "../../../../server/cli/terminal/progress.ts";
 import { openSession } from "../../../../server/editor/session/openSession.ts";
