@@ -13,7 +13,7 @@ const foundation = [
 const belowFrontEnds = [
   "shared/",
   "node:",
-  ...["io", "checks", "desiredState", "applyPlan", "changeSet"].map((group) => `server/${group}/`),
+  ...["io", "checks", "desiredState", "applyPlan", "repositoryPlan"].map((group) => `server/${group}/`),
 ];
 
 /** The folders of `shared/ownership`, from the bottom. Each may import those before it. */
@@ -73,7 +73,7 @@ const mayImport: Record<string, readonly string[]> = {
   ...Object.fromEntries(checksLayers.map((layer, index) => [layer, [...belowChecks, ...checksLayers.slice(0, index)]])),
   "server/desiredState/": [...foundation, "server/checks/"],
   "server/applyPlan/": [...foundation, "server/checks/", "server/desiredState/"],
-  "server/changeSet/": [...foundation, "server/checks/", "server/desiredState/", "server/applyPlan/"],
+  "server/repositoryPlan/": [...foundation, "server/checks/", "server/desiredState/", "server/applyPlan/"],
   "server/editor/": [...belowFrontEnds, "vscode-languageserver", "vscode-languageserver-textdocument", "unbash"],
   "server/cli/": [...belowFrontEnds, "@clack/core", "diff"],
   "client/": [

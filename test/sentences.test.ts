@@ -33,13 +33,13 @@ const exceptionsByReason: Readonly<Record<string, readonly string[]>> = {
     "client/plainText.ts message.split",
     "server/cli/main.ts message.split",
     "server/cli/reports/writeReport.ts message.split",
-    "server/changeSet/migrate/scripts.ts formatObjectKey.replace",
+    "server/repositoryPlan/migrate/scripts.ts formatObjectKey.replace",
     "server/editor/queries/hover.ts summary.split",
     "server/editor/views/changes/tree.ts fullHeadline.includes",
   ],
-  "fills in a template": ["server/changeSet/explain/parseErrors.ts reason.replace"],
+  "fills in a template": ["server/repositoryPlan/explain/parseErrors.ts reason.replace"],
   "looks for the user's own names, values or paths, in a text that may quote a tool": [
-    "server/changeSet/changes/compareBuilds.ts message.replaceAll",
+    "server/repositoryPlan/changes/compareBuilds.ts message.replaceAll",
     "server/io/cluster/transport/requestLog.ts message.includes",
   ],
 };

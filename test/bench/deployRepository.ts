@@ -4,10 +4,10 @@
  * CRD with the fields that its objects use.
  */
 
-import { openUnitTree } from "../../server/changeSet/selection/openUnitTree.ts";
 import { readInputs } from "../../server/cli/inputs/inputs.ts";
 import { createCatalog } from "../../server/desiredState/catalog/catalog.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
+import { openUnitTree } from "../../server/repositoryPlan/selection/openUnitTree.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { defaultSettings } from "../../shared/settings.ts";
 import { groupBy } from "../../shared/util/collections.ts";

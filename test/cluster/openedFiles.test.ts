@@ -5,8 +5,8 @@
 import { readFileSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
-import { hasCompleteInputs } from "../../server/changeSet/changes/inputSets.ts";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
+import { hasCompleteInputs } from "../../server/repositoryPlan/changes/inputSets.ts";
 import { configMap, deployerObject, openCatalog } from "../support/catalog.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";

@@ -35,7 +35,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "session/session.ts",
     "types/public.ts",
   ],
-  changeSet: [
+  repositoryPlan: [
     "explain/explainErrors.ts",
     "migrate/public.ts",
     "planner/public.ts",

@@ -48,9 +48,9 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
   "A tool's custom resource is the object that is checked, whichever tool applies it.": [
     "server/checks/rules/deployment/references.ts",
     "server/checks/rules/validity/nullValue.ts",
-    "server/changeSet/ordering/brokenReferences.ts",
-    "server/changeSet/ordering/commitView.ts",
-    "server/changeSet/ordering/referenceFindings.ts",
+    "server/repositoryPlan/ordering/brokenReferences.ts",
+    "server/repositoryPlan/ordering/commitView.ts",
+    "server/repositoryPlan/ordering/referenceFindings.ts",
     "server/applyPlan/plan/unitLinks.ts",
     "shared/ownership/consequences/comparison/settling.ts",
     "shared/ownership/prediction/generatorTemplates.ts",

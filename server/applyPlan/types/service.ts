@@ -1,4 +1,4 @@
-/** The service that plans whole units, and its requests. `changeSet/planner` implements it. */
+/** The service that plans whole units, and its requests. `repositoryPlan/planner` implements it. */
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";

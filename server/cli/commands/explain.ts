@@ -1,8 +1,8 @@
 /** `explain`: the editor's Explain Apply Error, for a text on stdin. */
 
 import { fileURLToPath } from "node:url";
-import { createErrorExplainer, noErrorRecognizedMessage } from "../../changeSet/explain/explainErrors.ts";
 import { decodeText } from "../../io/files/public.ts";
+import { createErrorExplainer, noErrorRecognizedMessage } from "../../repositoryPlan/explain/explainErrors.ts";
 import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";

@@ -15,7 +15,7 @@ import {
   mergeMigrationPlans,
   planMigration,
   writeUndoScript,
-} from "../../changeSet/migrate/public.ts";
+} from "../../repositoryPlan/migrate/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { defaultCheckOptions, type MigrateOptions } from "../flags/arguments.ts";
 import {

@@ -12,14 +12,14 @@ import {
   splitPreexisting,
 } from "../../applyPlan/plan/public.ts";
 import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../applyPlan/types/public.ts";
-import { openOwnershipService } from "../../changeSet/planner/public.ts";
-import { isInShard } from "../../changeSet/selection/shards.ts";
-import { createUnknownCluster } from "../../changeSet/simulation/unknownCluster.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import type { RenderCaches } from "../../desiredState/catalog/public.ts";
 import { describeOnlyRelease, getRepositoryRelativeName } from "../../desiredState/deployers/public.ts";
 import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } from "../../io/files/public.ts";
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
+import { openOwnershipService } from "../../repositoryPlan/planner/public.ts";
+import { isInShard } from "../../repositoryPlan/selection/shards.ts";
+import { createUnknownCluster } from "../../repositoryPlan/simulation/unknownCluster.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { listNotesBesidePlan, listStderrNotes, noteConflictOfDryRun } from "../reports/notes.ts";

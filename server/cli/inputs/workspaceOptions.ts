@@ -3,11 +3,11 @@
 import path from "node:path";
 import { defaultSettings, settings } from "../../../shared/settings.ts";
 import type { InputFileText } from "../../applyPlan/types/public.ts";
-import type { WorkspaceOptions } from "../../changeSet/planner/public.ts";
 import { type KubercApplyFlags, readKubercApplyFlags, toKubectlDefaults } from "../../io/cluster/config/kuberc.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { createRepositoryRootFinder, isWithin, type WorkspaceFilesOptions } from "../../io/files/public.ts";
 import type { RemoteSource } from "../../io/remoteSources/public.ts";
+import type { WorkspaceOptions } from "../../repositoryPlan/planner/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
 import { createCliSourceResolver, type DownloadEnvironment } from "./downloads.ts";

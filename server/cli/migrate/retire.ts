@@ -5,15 +5,15 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { Hidden } from "../../applyPlan/masking/public.ts";
 import { countActions, listSentObjects } from "../../applyPlan/plan/public.ts";
 import type { Plan } from "../../applyPlan/types/public.ts";
+import { allManagers } from "../../checks/rules/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   formatRetirements,
   planObjectRetirement,
   type RetiredObject,
   type RetirementFiles,
   writeRetirementFiles,
-} from "../../changeSet/migrate/public.ts";
-import { allManagers } from "../../checks/rules/public.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
+} from "../../repositoryPlan/migrate/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import type { MigrateOptions, RetireOptions } from "../flags/arguments.ts";
 import { planInputs } from "../inputs/planInputs.ts";

@@ -6,8 +6,8 @@
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { UnitSession } from "../../applyPlan/session/session.ts";
-import { openObjectSession } from "../../changeSet/planner/public.ts";
 import type { KindLookup } from "../../io/cluster/ports.ts";
+import { openObjectSession } from "../../repositoryPlan/planner/public.ts";
 import { defaultCheckOptions } from "../flags/arguments.ts";
 import type { FlagGroup } from "../flags/flags.ts";
 import { toSavedLiveFilesOptions } from "../inputs/savedInputs.ts";

@@ -3,9 +3,9 @@
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
-import { createUnknownCluster } from "../../changeSet/simulation/unknownCluster.ts";
 import { controlledObject } from "../../checks/rules/public.ts";
 import type { Cluster, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
+import { createUnknownCluster } from "../../repositoryPlan/simulation/unknownCluster.ts";
 import { type SavedCluster, toListId, toRequestId } from "./format.ts";
 
 export function createReplayCluster(savedCluster: SavedCluster, file: string): Cluster {

@@ -1,6 +1,5 @@
 /** Opens the commit that the user's changes start from, and the workspaces that are kept until that commit changes. */
 import type { ChangeBase } from "../../../shared/changeBase.ts";
-import { openServiceWorkspaces, type WorkspaceOptions } from "../../changeSet/planner/public.ts";
 import {
   findBaseOfRepository,
   listCommittedFiles,
@@ -8,6 +7,7 @@ import {
   type Revision,
   toMountPath,
 } from "../../io/files/public.ts";
+import { openServiceWorkspaces, type WorkspaceOptions } from "../../repositoryPlan/planner/public.ts";
 import { isInputIn, readTexts, type TextsByPath, UnreadableInputError } from "./changedTexts.ts";
 import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
 import { withSavedObjectsOf } from "./oldProblems.ts";

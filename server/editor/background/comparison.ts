@@ -2,14 +2,14 @@ import type { ChangeBase } from "../../../shared/changeBase.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { selectListedFiles } from "../../applyPlan/plan/public.ts";
 import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../../applyPlan/types/public.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
+import { isWithin, type ResolvedProjectConfig, type Revision, toMountPath } from "../../io/files/public.ts";
 import {
   createOwnershipService,
   createPredictionCache,
   type WorkspaceOptions,
-} from "../../changeSet/planner/public.ts";
-import { createUnknownCluster } from "../../changeSet/simulation/unknownCluster.ts";
-import type { Cluster } from "../../io/cluster/ports.ts";
-import { isWithin, type ResolvedProjectConfig, type Revision, toMountPath } from "../../io/files/public.ts";
+} from "../../repositoryPlan/planner/public.ts";
+import { createUnknownCluster } from "../../repositoryPlan/simulation/unknownCluster.ts";
 import {
   type Baseline,
   type BaselineKind,

@@ -2,7 +2,7 @@
 import { liveObjectsStaleNotification } from "../../../shared/messages.ts";
 import { explainErrorRequest, liveObjectByNameRequest } from "../../../shared/protocol/explain.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { createErrorExplainer, noErrorRecognizedMessage } from "../../changeSet/explain/explainErrors.ts";
+import { createErrorExplainer, noErrorRecognizedMessage } from "../../repositoryPlan/explain/explainErrors.ts";
 import type { Session } from "../session/model.ts";
 import { toFilePaths } from "./editorSettings.ts";
 import {

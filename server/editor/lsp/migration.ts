@@ -9,6 +9,9 @@ import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import { listSentObjects } from "../../applyPlan/plan/public.ts";
 import { explainNoLiveObject } from "../../applyPlan/queries/public.ts";
 import type { InputFileText } from "../../applyPlan/types/public.ts";
+import { buildMigrationDiff } from "../../checks/printers/public.ts";
+import type { Log } from "../../io/cluster/ports.ts";
+import { getErrorCode, isMissingPathError, readTextFile } from "../../io/files/public.ts";
 import {
   describeMigrationVerdict,
   describeUncheckedInputs,
@@ -18,10 +21,7 @@ import {
   mergeMigrationPlans,
   planMigration,
   writeUndoScript,
-} from "../../changeSet/migrate/public.ts";
-import { buildMigrationDiff } from "../../checks/printers/public.ts";
-import type { Log } from "../../io/cluster/ports.ts";
-import { getErrorCode, isMissingPathError, readTextFile } from "../../io/files/public.ts";
+} from "../../repositoryPlan/migrate/public.ts";
 import type { Session } from "../session/model.ts";
 import { toFilePath, toFilePaths } from "./editorSettings.ts";
 

@@ -18,8 +18,8 @@ import {
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { takeFingerprint } from "../../applyPlan/queries/public.ts";
 import type { Resolution, UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
-import { writeCommandFiles } from "../../changeSet/migrate/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
+import { writeCommandFiles } from "../../repositoryPlan/migrate/public.ts";
 import type { Session } from "../session/model.ts";
 import { followAcceptedReview } from "../store/acceptedReview.ts";
 import { narrowToRemovals } from "../views/removalReview.ts";

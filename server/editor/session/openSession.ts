@@ -3,11 +3,11 @@
 import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import { createUnitSession } from "../../applyPlan/session/session.ts";
 import type { SessionOptions } from "../../applyPlan/types/public.ts";
-import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../changeSet/planner/public.ts";
 import { createSharedKustomizeOutputs } from "../../desiredState/render/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { createKubercReader } from "../../io/cluster/config/kubercSupport.ts";
 import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
+import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../repositoryPlan/planner/public.ts";
 import { withChanges } from "../background/changeSession.ts";
 import { createLiveReads } from "../background/liveReads.ts";
 import { withKubectlEdits } from "../kubectlEdit/editSession.ts";

@@ -8,9 +8,9 @@ import type {
   PlanOptions,
   PredictionCache,
 } from "../../applyPlan/types/public.ts";
-import { createPredictionCache } from "../../changeSet/planner/public.ts";
 import { createFilesUnit } from "../../desiredState/deployers/public.ts";
 import { getErrorCode, isMissingPathError } from "../../io/files/public.ts";
+import { createPredictionCache } from "../../repositoryPlan/planner/public.ts";
 import { analyzeInSlices } from "../background/yielding.ts";
 import type { CheckResult } from "./model.ts";
 import { listPlansOfFile } from "./shownPlans.ts";

@@ -22,9 +22,9 @@ const modelsByFile: Readonly<Record<string, string>> = {
   "server/cli/resolve/finalCommand.ts": "it is the user's deploy command, which resolve has simulated with its options",
   "server/cli/resolve/openFields.ts": "it quotes a flag of resolve",
   "server/cli/resolve/resolveStep.ts": "it names resolve, which never writes to the cluster",
-  "server/changeSet/migrate/commands.ts": "findMigrationHarm, in plan.ts",
-  "server/changeSet/migrate/patchFiles.ts": "it names the file of a patch that has been judged",
-  "server/changeSet/migrate/scripts.ts": "it names a script of such files",
+  "server/repositoryPlan/migrate/commands.ts": "findMigrationHarm, in plan.ts",
+  "server/repositoryPlan/migrate/patchFiles.ts": "it names the file of a patch that has been judged",
+  "server/repositoryPlan/migrate/scripts.ts": "it names a script of such files",
   "server/editor/views/reviewDifferences.ts": "it restores only the value that the review's trial had after the apply",
   "server/io/cluster/config/signInAdvice.ts":
     "it names commands that sign in or read, which never write to the cluster",

@@ -1,10 +1,10 @@
 /** No command loses an injected certificate, and no advice copies one into a file, whatever its manager is called. */
 import { describe, expect, test } from "vitest";
-import { adviseOnConflict } from "../../../../server/changeSet/explain/conflictAdvice.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { findDispute } from "../../../../server/checks/resolutions/dispute.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
 import { findCommandHarm } from "../../../../server/checks/rules/commands/harm.ts";
+import { adviseOnConflict } from "../../../../server/repositoryPlan/explain/conflictAdvice.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { openOwnershipService } from "../../../../server/changeSet/planner/factory.ts";
+import { openOwnershipService } from "../../../../server/repositoryPlan/planner/factory.ts";
 import { defaultSettings } from "../../../../shared/settings.ts";
 import { folderWith } from "../../../support/folder.ts";
 

@@ -2,13 +2,13 @@
 import { expect, test, vi } from "vitest";
 import type { Connection } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import type { Planner } from "../../../../server/changeSet/planner/planSelection.ts";
-import { confirmInnerOverlays } from "../../../../server/changeSet/selection/confirmInnerOverlays.ts";
 import { createKustomizationUnit } from "../../../../server/desiredState/catalog/units.ts";
 import type { ClientAbilities } from "../../../../server/editor/lsp/abilities.ts";
 import { createContestedFields } from "../../../../server/editor/lsp/contestedFields.ts";
 import { createEditorResultPublisher } from "../../../../server/editor/lsp/display.ts";
 import type { Session } from "../../../../server/editor/session/model.ts";
+import type { Planner } from "../../../../server/repositoryPlan/planner/planSelection.ts";
+import { confirmInnerOverlays } from "../../../../server/repositoryPlan/selection/confirmInnerOverlays.ts";
 
 const crash = (): Promise<never> => Promise.reject(new RangeError("planted-secret"));
 

@@ -1,12 +1,12 @@
 /** What the editor says of a file between opening it and its first edit. */
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openWorkspace } from "../../../../server/changeSet/planner/workspaces.ts";
 import { withChanges } from "../../../../server/editor/background/changeSession.ts";
 import { createComparisonPlanner } from "../../../../server/editor/background/comparison.ts";
 import { createLiveReads } from "../../../../server/editor/background/liveReads.ts";
 import { readSettings } from "../../../../server/editor/lsp/editorSettings.ts";
 import { createSession } from "../../../../server/editor/session/openSession.ts";
+import { openWorkspace } from "../../../../server/repositoryPlan/planner/workspaces.ts";
 import { configMap, deployerObject } from "../../../support/catalog.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 

@@ -1,6 +1,6 @@
 import { EventEmitter, once } from "node:events";
 import { expect, test } from "vitest";
-import { mapUnits, maxUnitsAtOnce } from "../../../../server/changeSet/planner/concurrency.ts";
+import { mapUnits, maxUnitsAtOnce } from "../../../../server/repositoryPlan/planner/concurrency.ts";
 
 const items = Array.from({ length: 3 * maxUnitsAtOnce }, (_, index) => index);
 

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { writeCommandFiles } from "../../../../server/changeSet/migrate/public.ts";
+import { writeCommandFiles } from "../../../../server/repositoryPlan/migrate/public.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { repositoryWith } from "../../../support/repository.ts";

@@ -8,7 +8,7 @@
  * deployer records. The view is a `Cluster`, so the analysis does not know that it is simulated.
  *
  * A unit that does not build in the base is taken from an earlier commit (`lastBuilds.ts`), and whatever stays unknown
- * is a gap of the head. Where `changeSet/changes/unitUse.ts` doubts that anything applies a unit, its failures become
+ * is a gap of the head. Where `repositoryPlan/changes/unitUse.ts` doubts that anything applies a unit, its failures become
  * conditional (`doubtfulFailures.ts`) and its guessed changes are withdrawn (`unreadChanges.ts`).
  */
 

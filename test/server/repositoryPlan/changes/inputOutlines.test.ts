@@ -4,7 +4,7 @@ import {
   outlineDefinitions,
   outlineJsonnet,
   outlineVariables,
-} from "../../../../server/changeSet/changes/inputOutlines.ts";
+} from "../../../../server/repositoryPlan/changes/inputOutlines.ts";
 
 test.each([
   ["plain variables", "# planted\nexport A=planted\r\nimage = planted\n", "A: (hidden)\nimage: (hidden)\n"],

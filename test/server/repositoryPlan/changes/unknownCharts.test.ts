@@ -7,8 +7,8 @@
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { PlanFinding } from "../../../../server/applyPlan/types/findings.ts";
-import { withUnknownData } from "../../../../server/changeSet/changes/unknownCharts.ts";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
+import { withUnknownData } from "../../../../server/repositoryPlan/changes/unknownCharts.ts";
 import { warn } from "../../../../shared/ownership/model/finding.ts";
 import { cli } from "../../../support/cli.ts";
 import { application, fluxKustomization, toYaml } from "../../../support/environments.ts";

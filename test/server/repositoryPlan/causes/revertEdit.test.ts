@@ -1,7 +1,7 @@
 /** Reverting one edit restores its lines as they were written, and keeps the other edits. */
 import { expect, test } from "vitest";
-import { listEdits } from "../../../../server/changeSet/causes/edits.ts";
-import { revertEdit } from "../../../../server/changeSet/causes/revertEdit.ts";
+import { listEdits } from "../../../../server/repositoryPlan/causes/edits.ts";
+import { revertEdit } from "../../../../server/repositoryPlan/causes/revertEdit.ts";
 
 function revert(formerText: string, text: string, index = 0, file = "a.yaml"): string | undefined {
   const edit = listEdits(file, formerText, text)[index];

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { knownApplyErrors, parseApplyFailures } from "../../../../server/changeSet/explain/parseErrors.ts";
 import { rules } from "../../../../server/checks/rules/rules.ts";
 import { unitRules } from "../../../../server/checks/rules/unitRules.ts";
+import { knownApplyErrors, parseApplyFailures } from "../../../../server/repositoryPlan/explain/parseErrors.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";

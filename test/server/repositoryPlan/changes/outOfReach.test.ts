@@ -6,8 +6,8 @@
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import * as affectedUnits from "../../../../server/changeSet/changes/affectedUnits.ts";
 import * as regularFile from "../../../../server/io/files/regularFile.ts";
+import * as affectedUnits from "../../../../server/repositoryPlan/changes/affectedUnits.ts";
 import { configMap, deployerObject } from "../../../support/catalog.ts";
 import { cli } from "../../../support/cli.ts";
 import { repositoryWith } from "../../../support/repository.ts";
