@@ -84,7 +84,7 @@ const routes = [
 ] as const;
 
 function replaceStrategies(root: string, hazard: string, otherTexts: object): void {
-  const propose = (goalTexts: object) => {
+  const propose = (goalTexts: Record<string, string>) => {
     const texts = Object.entries({ ...goalTexts, ...otherTexts });
     const toPath = (name: string) => (name === flagValuesName ? name : path.join(root, name));
     return [{ instruction: "try this", texts: new Map(texts.map(([name, text]) => [toPath(name), text])) }];
