@@ -72,7 +72,8 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
       await showUnits();
       const summary = await checkWorkspace(host, debouncedRefresh.schedule);
       const time = new Date().toLocaleTimeString([], { timeStyle: "short" });
-      if (workspaceCheck === startedCheck) showCheckSummary(`${summary} (checked at ${time})`);
+      // The rows below follow later edits, and the summary does not. Its time comes first, where no narrow view cuts it.
+      if (workspaceCheck === startedCheck) showCheckSummary(`as of ${time}: ${summary}`);
     } catch (error) {
       if (workspaceCheck === startedCheck) showCheckSummary("not checked");
       throw error;
