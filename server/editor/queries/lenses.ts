@@ -56,8 +56,10 @@ export function listLenses(context: QueryContext, file: OpenFile): readonly Loca
   const distinctUnitLenses = unitLenses.filter((lens) => !isRepeated(lens));
   if (unitLenses.length + objectLenses.length > 0) return joinVerdicts(file, objectLenses, distinctUnitLenses);
   // The file has no object to put a lens on, as with a kustomize patch or a generator's input. Show a preview lens for
-  // each overlay that uses the file instead.
-  const overlays = units.filter(({ build, relation }) => relation === "applies" && build && !build.release);
+  // each overlay that uses the file instead. Of the overlays of a shared base, only the most urgent has one.
+  const isShown = (unit: PlannedFileUnit): boolean =>
+    unit.relation === "applies" || (unit === ownUnits[0] && getVerdict([unit.plan]).outcome !== "unchanged");
+  const overlays = units.filter((unit) => unit.build && !unit.build.release && isShown(unit));
   return overlays.flatMap((unit) => addUnitSteps(context, file, unit, createPreviewLens(unit.plan)));
 }
 
