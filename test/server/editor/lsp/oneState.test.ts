@@ -137,6 +137,11 @@ async function playHistory(files: Readonly<Record<string, string>>, seed: number
   async function apply(name: string): Promise<void> {
     const closedFiles = namesWrittenByOthers.delete(name) ? names.map(toFile) : [];
     for (const file of closedFiles) await workspace.close(file);
+    if (closedFiles.length > 0) {
+      // An overlay's live objects are evicted by the next scan. A file event starts one, and a request waits for it.
+      await workspace.notify(".git/HEAD");
+      await workspace.editor.diagnostics(workspace.uriOf(configFile));
+    }
     await workspace.getTree();
     cluster.apply(savedTexts.get(toFile(name)) ?? "");
     for (const file of closedFiles) await workspace.open(file, texts.get(file));
