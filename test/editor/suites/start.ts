@@ -58,11 +58,12 @@ const withoutChanges: Tests = {
     await executeCommand("workbench.action.previousEditor");
     await click(".gettingStartedContainer .monaco-button", "Connect to Cluster");
     await agreeToConnect("shop");
+    await shows(".notifications-toasts", "Connected to context shop");
+    await shows(tick, "");
+    // The palette lists the commands that are enabled when it opens.
     await executeCommand("workbench.action.quickOpen", ">Field Ownership: ");
     for (const title of ["Disconnect from Cluster", "Refresh"]) await shows(row, title);
     await executeCommand("workbench.action.closeQuickOpen");
-    await shows(tick, "");
-    await shows(".notifications-toasts", "Connected to context shop");
   },
 };
 
