@@ -1,6 +1,6 @@
 /**
  * Each kind of guess at a chart's values has a chart here, named after the function that makes the guess. A case fails
- * without its function, except that of `guessDifferingEntries`, whose edit is also found in another way.
+ * without its function.
  *
  * @module-tag nightly
  */
@@ -65,12 +65,10 @@ test.each([
   },
   {
     guess: "guessDifferingEntries",
-    chart: createChart("health:\n  timeoutSeconds: 3\n", {
-      container: "          livenessProbe: {{ toJson .Values.health }}",
-    }),
-    given: "health:\n  periodSeconds: 7\n  httpGet:\n    path: /up\n    port: 80\n",
-    edit: patchContainer("replace", "/livenessProbe", { timeoutSeconds: 3, periodSeconds: 7, tcpSocket: { port: 81 } }),
-    values: "health:\n  periodSeconds: 7\n  tcpSocket:\n    port: 81\n",
+    chart: createChart("placement: {}\n", { container: "      nodeSelector: {{ toJson .Values.placement }}" }),
+    given: "placement:\n  disk: ssd\n  zone: north\n",
+    edit: `patch deploy/web -p ${JSON.stringify({ spec: { template: { spec: { nodeSelector: { disk: null, rack: "b" } } } } })}`,
+    values: "placement:\n  zone: north\n  rack: b\n",
   },
   {
     guess: "guessNulledDefaults",
