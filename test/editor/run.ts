@@ -37,10 +37,10 @@ const repository = path.resolve(import.meta.dirname, "../..");
 const screenshots = path.join(repository, "out/screenshots");
 const suiteMilliseconds = 900_000;
 /**
- * Resolves once no line, lens, light bulb or row has moved or changed for longer than VS Code's delays. Frames are counted
- * too, as a busy page draws none.
+ * The script resolves once no line, lens, light bulb or row has moved or changed for this long. Frames are counted too,
+ * as a busy page draws none.
  */
-const standsStillScript = `new Promise((resolve) => {
+const createStandstillScript = (milliseconds: number): string => `new Promise((resolve) => {
   const readLayout = () => JSON.stringify(
     [...document.querySelectorAll(".view-line, .codelens-decoration, .lightBulbWidget, .codicon-gutter-lightbulb, .customview-tree .monaco-list-row")]
       .map((element) => [element.getBoundingClientRect().y, element.textContent]));
@@ -49,7 +49,7 @@ const standsStillScript = `new Promise((resolve) => {
   let frames = 0;
   const check = (now) => {
     if (readLayout() !== layout) [layout, since, frames] = [readLayout(), now, 0];
-    if (++frames > 10 && now - since > 450) resolve("");
+    if (++frames > 10 && now - since > ${milliseconds}) resolve("");
     else requestAnimationFrame(check);
   };
   requestAnimationFrame(check);
@@ -225,7 +225,7 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
         scrollHeight,
       })),
     sizeWindow: (width, height) => page.setViewportSize({ width: Number(width), height: Number(height) }),
-    standsStill: () => page.evaluate(standsStillScript),
+    standsStill: (milliseconds) => page.evaluate(createStandstillScript(Number(milliseconds))),
     picture: (name) => page.screenshot({ path: path.join(screenshots, `${name}.png`) }),
     webViewText: async () => (await inFrames("document.body.innerText")).join("\n"),
     decorationTexts: () =>

@@ -114,19 +114,20 @@ export async function openHover(
 }
 
 /** Waits until the server has answered for the document's lenses, and the editor has drawn them. */
-export async function settle(document: vscode.TextDocument): Promise<void> {
+export async function settle(document: vscode.TextDocument, milliseconds?: number): Promise<void> {
   await vscode.commands.executeCommand("vscode.executeCodeLensProvider", document.uri);
-  await standsStill();
+  await standsStill(milliseconds);
 }
 
 /**
  * Opens the quick fix menu at a text, and waits until its first row says this. A move of the cursor makes VS Code look
- * for code actions 250 ms later, which cancels a request by keyboard that is still waiting for its answer.
+ * for code actions 250 ms later, and after an earlier menu 500 ms later still. That cancels a request by keyboard that
+ * is waiting for its answer, and no event announces it.
  */
 export async function openQuickFixes(document: vscode.TextDocument, text: string, expected: string): Promise<void> {
   putCaret(document, text);
   await fixes(document, text);
-  await settle(document);
+  await settle(document, 900);
   await press("Control+.");
   await shows(".action-widget .monaco-list-row.focused", expected);
 }

@@ -13,7 +13,7 @@ export const statusBar = (): Promise<string> => ask("statusBar").then(String);
  * Waits until the editors have stopped moving. VS Code draws lenses and looks for code actions at least 250 ms after a
  * change. Until then a click may miss its lens, and the shift or the lookup closes a hover or the quick fix menu.
  */
-export const standsStill = (): Promise<unknown> => ask("standsStill");
+export const standsStill = (milliseconds = 450): Promise<unknown> => ask("standsStill", String(milliseconds));
 
 /** Presses keys as Playwright names them, one combination after the other. */
 export async function press(...combinations: readonly string[]): Promise<void> {
