@@ -54,7 +54,13 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
   const controller = toControllerObject(owner);
   const race = 'That waits for "argocd app confirm-deletion" (Delete=confirm)';
   return {
-    policy: { ...cascadingDeletionPolicy, protection: argoProtection, ...(hasDeleteConfirmOption(owner) && { race }) },
+    policy: {
+      ...cascadingDeletionPolicy,
+      protection: argoProtection,
+      // The finalizer deletes only what the Application still tracks, so an object stays if another one syncs it first.
+      sparedBy: "Application",
+      ...(hasDeleteConfirmOption(owner) && { race }),
+    },
     managedObjectKeys:
       hasInClusterDestination(owner) && valueAt(owner, "status") !== undefined
         ? listStatusResources(owner, { includesHooks: true })

@@ -72,7 +72,9 @@ test("an ApplicationSet that applies itself deletes the Applications that it ren
     expect.arrayContaining(["delete Application platform", "delete Application shop"]),
   );
   expect(await listLosses(printSet(""), printSet("prod-"))).toEqual([
-    expect.stringContaining("will delete PersistentVolumeClaim shop/data"),
+    expect.stringMatching(
+      /may delete PersistentVolumeClaim shop\/data.*only if Application prod-shop is applied first/,
+    ),
   ]);
 });
 
