@@ -3,8 +3,10 @@
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { createUnitFinding } from "../../applyPlan/builds/public.ts";
 import { isCertainFailure, isDeferred, willUnitFail } from "../../applyPlan/plan/public.ts";
 import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
+import { staysOutOfSync } from "../../checks/rules/public.ts";
 import { findDeployer, getObjectId, type ObjectId, startsNothing } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
@@ -85,7 +87,25 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
 function doubtSettling(plan: PredictedUnit): PredictedUnit {
   if (plan.decision?.verdict !== "syncs") return plan;
   const reason = "an object that moves here may be pruned by what deployed it before";
-  return { ...plan, decision: { ...plan.decision, verdict: "may-stay-out-of-sync", reason } };
+  const detail = `${describeUnitByKind(plan)} may stay OutOfSync: ${reason}`;
+  const finding =
+    plan.deployment &&
+    createUnitFinding(
+      {
+        rule: staysOutOfSync,
+        ...plan.unit.declaredAt,
+        verdict: "note",
+        severity: "information",
+        detail,
+        advice: "If it does, sync it again",
+      },
+      plan.deployment.settings,
+    );
+  return {
+    ...plan,
+    decision: { ...plan.decision, verdict: "may-stay-out-of-sync", reason },
+    findings: finding === undefined ? plan.findings : [...plan.findings, finding],
+  };
 }
 
 /**
