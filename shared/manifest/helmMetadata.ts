@@ -51,6 +51,12 @@ export interface ReleaseRevision {
   readonly startedAt?: string | undefined;
 }
 
+/** Whether the revisions, in ascending order, show no release, so that `helm upgrade --install` installs one. */
+export function isReleaseAbsent(revisions: readonly ReleaseRevision[]): boolean {
+  const latest = revisions.at(-1);
+  return latest === undefined || latest.status === "uninstalled";
+}
+
 /** Reads the revisions, oldest first, from the labels of a release's Secrets. */
 export function toReleaseRevisions(secrets: readonly Value[]): readonly ReleaseRevision[] {
   const getLabel = (secret: Value, name: string): string => stringAt(secret, "metadata", "labels", name) ?? "";

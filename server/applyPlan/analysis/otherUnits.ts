@@ -9,6 +9,7 @@
 
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
+import { isReleaseAbsent } from "../../../shared/manifest/helmMetadata.ts";
 import {
   type Applier,
   getUpToDateLiveObject,
@@ -51,8 +52,8 @@ function findPresence(
   const controllerKey = unit.deployer.getControllerKey?.(unit.owner);
   if (controllerKey === undefined) {
     const release = toRelease(unit);
-    const lastRevision = release && releases.getRevisions(file.target, release)?.at(-1);
-    return lastRevision === undefined || lastRevision.status === "uninstalled" ? "unknown" : "exists";
+    const revisions = release && releases.getRevisions(file.target, release);
+    return revisions === undefined || isReleaseAbsent(revisions) ? "unknown" : "exists";
   }
   const controller = getUpToDateLiveObject(live.answer(file.target, controllerKey));
   if (controller === undefined) return "unknown";

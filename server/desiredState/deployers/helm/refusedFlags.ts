@@ -1,4 +1,5 @@
 /** The flags of `helm upgrade` that have a wrong value, that one major version lacks, or that contradict the method. */
+import { isReleaseAbsent } from "../../../../shared/manifest/helmMetadata.ts";
 import { refusedFlag } from "../../../checks/rules/public.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
@@ -65,7 +66,7 @@ export function findRefusedFlags({
   if (force !== undefined && forcesConflicts)
     return refuse(`Helm refuses ${force} together with --force-conflicts`, `Drop ${force}`);
   // An install checks these two flags only if it adopts an object or creates the files of `crds/`.
-  const isInstall = revisions !== undefined && (revisions.at(-1)?.status ?? "uninstalled") === "uninstalled";
+  const isInstall = revisions !== undefined && isReleaseAbsent(revisions);
   if (forcesConflicts && method === "helm3")
     return refuse(
       "--force-conflicts needs server-side apply, and this upgrade is client-side",
