@@ -39,19 +39,20 @@ describe.each([
   ["without a cluster", {}, "origin/main"],
 ])("%s", (_, options, place) => {
   test.each([
-    ["an Application's namespace", "apps/wiki.yaml", "namespace: wiki", "namespace: docs", 16],
-    ["an Application's name", "apps/wiki.yaml", "name: wiki", "name: handbook", 4],
-    ["a claim's name", "wiki/claim.yaml", "wiki-data", "pages", 4],
-    ["a kustomization's entry", "wiki/kustomization.yaml", "  - claim.yaml\n", "", 2],
-  ])("an unsaved edit of %s shows its data loss there", async (_, file, from, to, line) => {
+    ["an Application's namespace", "apps/wiki.yaml", "namespace: wiki", "namespace: docs", 16, "Data loss"],
+    // The claim survives if the new Application syncs it before the old one's finalizer runs.
+    ["an Application's name", "apps/wiki.yaml", "name: wiki", "name: handbook", 4, "Possible data loss"],
+    ["a claim's name", "wiki/claim.yaml", "wiki-data", "pages", 4, "Data loss"],
+    ["a kustomization's entry", "wiki/kustomization.yaml", "  - claim.yaml\n", "", 2, "Data loss"],
+  ])("an unsaved edit of %s shows its data loss there", async (_, file, from, to, line, loss) => {
     const { type, viewWith, getSquiggles, getLenses, getStatus, getProblems, getTree } = await start(options);
     await type(file, from, to);
-    expect(await viewWith("Data loss")).toContain(`Data loss: PVC wiki/wiki-data (${path.basename(file)}:${line})`);
+    expect(await viewWith(loss)).toContain(`${loss}: PVC wiki/wiki-data (${path.basename(file)}:${line})`);
     expect((await getSquiggles(file)).filter((text) => text.includes("Data loss"))).toEqual([
       expect.stringMatching(new RegExp(`^${line}: Data loss: `)),
     ]);
     expect(await getLenses(file)).toEqual([
-      expect.stringContaining("⚠\ufe0f Data loss: PVC wiki/wiki-data · Preview"),
+      expect.stringContaining(`⚠\ufe0f ${loss}: PVC wiki/wiki-data · Preview`),
       expect.stringMatching(
         new RegExp(`Fix: Undo this change \\((?:claim.yaml was removed next to )?line ${line}\\)$`),
       ),

@@ -27,6 +27,7 @@ const liveObjects: readonly LiveObject[] = JSON.parse(
 ).items;
 const removeClaim = ["wiki/kustomization.yaml", "  - claim.yaml\n", ""] as const;
 const loss = "Data loss: PVC wiki/wiki-data";
+const possibleLoss = "Possible data loss: PVC wiki/wiki-data";
 
 function readManifests(name: string): Record<string, string> {
   const names = globSync("**/*.yaml", { cwd: path.join(dataFolder, name) });
@@ -95,14 +96,14 @@ test.each<[string, Answer, string?]>([
 });
 
 test.each([
-  ["a claim is renamed", "wiki/claim.yaml", "wiki-data", "pages"],
-  ["an Application is renamed", "apps/wiki.yaml", "name: wiki", "name: handbook"],
-  ["an Application moves to another namespace", "apps/wiki.yaml", "namespace: wiki", "namespace: docs"],
-])("a refusal of claims hides no loss if %s", async (_, file, from, to) => {
+  ["a claim is renamed", "wiki/claim.yaml", "wiki-data", "pages", loss],
+  ["an Application is renamed", "apps/wiki.yaml", "name: wiki", "name: handbook", possibleLoss],
+  ["an Application moves to another namespace", "apps/wiki.yaml", "namespace: wiki", "namespace: docs", loss],
+])("a refusal of claims hides no loss if %s", async (_, file, from, to, expectedLoss) => {
   const { serve, type, viewWith } = await start();
   serve(failure(403, "forbidden"), "PersistentVolumeClaim");
   await type(file, from, to);
-  await viewWith(loss);
+  await viewWith(expectedLoss);
 });
 
 test("the header says so if some objects are shown as the cluster answered, and others by the base", async () => {
