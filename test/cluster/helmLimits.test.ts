@@ -59,15 +59,38 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   });
 });
 
-test("--force-conflicts without server-side apply is only a warning for an install, which Helm 4 accepts", async () => {
-  const { write, kubectl, namespace, check, tryHelm } = createHelmProject(cluster, "helm4");
-  write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
-  write("chart/templates/a.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n");
-  await kubectl(`create namespace ${namespace}`);
-  const flags = "--server-side=false --force-conflicts";
-  expect(await check(`--helm chart --release shop ${flags}`)).toMatchObject({
-    code: 0,
-    findings: [expect.stringContaining("warning refused-flag")],
+describe("an install with --force-conflicts and without server-side apply", () => {
+  const createConfigMap = (name: string, annotations = "{}"): string =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, annotations: ${annotations}}\n`;
+  const crd = `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: baskets.flags.example.com}
+spec:
+  group: flags.example.com
+  scope: Namespaced
+  names: {plural: baskets, kind: Basket}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+`;
+
+  test.each([
+    { does: "only creates objects", isRefused: false },
+    { does: "replaces a hook", existing: "hook", isRefused: false },
+    { does: "adopts an object", existing: "a", moreFlags: " --take-ownership", isRefused: true },
+    { does: "creates a CRD", hasCrd: true, isRefused: true },
+    { does: "skips its CRD", hasCrd: true, moreFlags: " --skip-crds", isRefused: false },
+  ])("that $does is refused: $isRefused", async ({ existing, hasCrd, moreFlags = "", isRefused }) => {
+    const { write, kubectl, namespace, check, tryHelm } = createHelmProject(cluster, "helm4");
+    write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+    write("chart/templates/a.yaml", createConfigMap("a"));
+    write("chart/templates/hook.yaml", createConfigMap("hook", "{helm.sh/hook: pre-install}"));
+    if (hasCrd) write("chart/crds/basket.yaml", crd);
+    await kubectl(`create namespace ${namespace}`);
+    if (existing !== undefined) await kubectl(`create configmap ${existing}`);
+    const flags = `--server-side=false --force-conflicts${moreFlags}`;
+    const { code, findings } = await check(`--helm chart --release shop ${flags}`);
+    expect(findings).toContainEqual(expect.stringContaining(`${isRefused ? "error" : "warning"} refused-flag`));
+    expect(code).toBe(isRefused ? 1 : 0);
+    const helm = await tryHelm(`upgrade --install shop chart ${flags}`);
+    expect(helm).toMatchObject(isRefused ? { stderr: expect.stringContaining("forceConflicts enabled") } : { code: 0 });
   });
-  expect((await tryHelm(`upgrade --install shop chart ${flags}`)).code).toBe(0);
 });

@@ -1,6 +1,7 @@
 /** The flags of `helm upgrade` that have a wrong value, that one major version lacks, or that contradict the method. */
-import { isReleaseAbsent } from "../../../../shared/manifest/helmMetadata.ts";
+import { isReleaseAbsent, readHookEvents } from "../../../../shared/manifest/helmMetadata.ts";
 import { refusedFlag } from "../../../checks/rules/public.ts";
+import { installsCrds } from "../../render/public.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 import { findProgramMajor } from "./commandOptions.ts";
@@ -19,13 +20,17 @@ const helm4OnlyFlags: ReadonlyMap<string, string | undefined> = new Map([
   ["--content-cache", undefined],
 ]);
 
-export function findRefusedFlags({
-  upgradeFlags,
-  lastMethod,
-  revisions,
-  release,
-  rendering,
-}: PreflightRequest): readonly UnitRuleFinding[] {
+/** Helm compares `--force-conflicts` with the apply method only when it updates objects or sends the files of `crds/`. */
+function checksForceConflicts({ revisions, release, rendering, listLiveObjects }: PreflightRequest): boolean {
+  if (revisions === undefined || !isReleaseAbsent(revisions)) return true;
+  const adoptsObjects = listLiveObjects().some(
+    ({ rendered }) => rendered !== undefined && readHookEvents(rendered) === undefined,
+  );
+  return adoptsObjects || (rendering.crds !== undefined && installsCrds(release));
+}
+
+export function findRefusedFlags(request: PreflightRequest): readonly UnitRuleFinding[] {
+  const { upgradeFlags, lastMethod, release, rendering } = request;
   const { passed: flags = [], refusedValue } = upgradeFlags;
   const programMajor = findProgramMajor({ upgradeFlags, helmMajor: rendering.helmMajor });
   const refuse = (detail: string, advice: string, isCertain = true): readonly UnitRuleFinding[] => [
@@ -65,13 +70,11 @@ export function findRefusedFlags({
       : lastMethod;
   if (force !== undefined && forcesConflicts)
     return refuse(`Helm refuses ${force} together with --force-conflicts`, `Drop ${force}`);
-  // An install checks these two flags only if it adopts an object or creates the files of `crds/`.
-  const isInstall = revisions !== undefined && isReleaseAbsent(revisions);
   if (forcesConflicts && method === "helm3")
     return refuse(
       "--force-conflicts needs server-side apply, and this upgrade is client-side",
       "Pass --server-side=true too, or drop it",
-      !isInstall,
+      checksForceConflicts(request),
     );
   // A first install creates its objects, and so has nothing to replace.
   if (force !== undefined && method === "server-side" && lastMethod !== undefined)
