@@ -90,6 +90,8 @@ export const releaseTooLarge: UnitRule = { code: "release-too-large", severity: 
  * `--hide-secret` without a dry run, and `--verify` with a chart's folder.
  *
  * It is a warning where the pipeline may have another Helm than the check. A command after `--` names its Helm.
+ * `--force-conflicts` without server-side apply is also a warning for an install that adopts no object and sends no
+ * `crds/`: Helm accepts it there, and refuses it at the next upgrade.
  *
  * What to do: drop the flag, or pass the one that the message names.
  */
