@@ -1,7 +1,7 @@
 /** The user's Git changes: first without a cluster and without an open file, then with saved live objects. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { open, pictures, replace, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { findings, open, pictures, replace, squiggles, statusItem, workspaceFile } from "./editor.ts";
 import { click, shows, standsStill, statusBar, textsOf } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -60,6 +60,19 @@ export const run: () => Promise<void> = suite({
       await shows(treeRow, "No changes");
       await document.save();
     },
+
+  "a renamed Application may lose its claim, and a note says why it may stay OutOfSync": async () => {
+    const document = await open("apps/wiki.yaml");
+    await replace(document, "name: wiki", "name: handbook");
+    await shows(lens, "Possible data loss: PVC wiki/wiki-data");
+    await eventually("the note", () =>
+      assert.ok(findings(document).some(({ message }) => message.includes("handbook may stay OutOfSync: "))),
+    );
+    await pictures("changes-renamed-application");
+    await replace(document, "name: handbook", "name: wiki");
+    await shows(treeRow, "No changes");
+    await document.save();
+  },
 
   "an edited object that was not checked opens its diff against the base": async () => {
     const document = await open("orders.yaml");
