@@ -6,7 +6,17 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { env } from "node:process";
 import * as vscode from "vscode";
-import { agreeToConnect, extensionId, git, open, placeOf, row, squiggles, typeInMenu } from "./editor.ts";
+import {
+  agreeToConnect,
+  extensionId,
+  git,
+  open,
+  placeOf,
+  row,
+  squiggles,
+  typeInMenu,
+  workspaceFile,
+} from "./editor.ts";
 import { click, hides, picture, shows, statusBar, textsOf } from "./page.ts";
 import { eventually, suite, type Tests } from "./suite.ts";
 
@@ -67,22 +77,6 @@ const withoutChanges: Tests = {
   },
 };
 
-const withBareKustomization: Tests = {
-  "a kustomization without a kind starts the plan, and an unreachable cluster hides no loss": async () => {
-    const document = await open(kustomization);
-    const edit = new vscode.WorkspaceEdit();
-    const start = placeOf(document, entry);
-    edit.delete(document.uri, new vscode.Range(start, start.translate(1)));
-    await vscode.workspace.applyEdit(edit);
-    await showsLoss();
-    await eventually("the squiggle", () => squiggles(document).length > 0);
-    await picture("start-unreachable");
-    git("switch", "--quiet", "--create", "work");
-    await document.save();
-    git("commit", "--quiet", "--all", "--message=Drop the backups");
-  },
-};
-
 const withCommittedChange: Tests = {
   "a committed change shows its loss while no file is open": showsLoss,
 
@@ -97,14 +91,41 @@ const withCommittedChange: Tests = {
   },
 };
 
+const withBareKustomization: Tests = {
+  "a kustomization without a kind starts the plan, and an unreachable cluster hides no loss": async () => {
+    const document = await open(kustomization);
+    const edit = new vscode.WorkspaceEdit();
+    const start = placeOf(document, entry);
+    edit.delete(document.uri, new vscode.Range(start, start.translate(1)));
+    await vscode.workspace.applyEdit(edit);
+    await showsLoss();
+    await eventually("the squiggle", () => squiggles(document).length > 0);
+    await picture("start-unreachable");
+  },
+};
+
+function commitLoss(): void {
+  const file = workspaceFile(kustomization).fsPath;
+  git("switch", "--quiet", "--create", "work");
+  writeFileSync(file, readFileSync(file, "utf8").replace(entry, ""));
+  git("commit", "--quiet", "--all", "--message=Drop the backups");
+}
+
+/** The part that edits a document is the last, since a reload may restore the backup of an edit even after its save. */
+const parts: readonly { readonly tests: Tests; readonly prepare?: () => void }[] = [
+  { tests: withoutChanges },
+  { tests: withCommittedChange, prepare: commitLoss },
+  { tests: withBareKustomization, prepare: () => git("switch", "--quiet", "-") },
+];
+
 export async function run(): Promise<void> {
-  const parts = [withoutChanges, withBareKustomization, withCommittedChange];
   const progressFile = env.EDITOR_TEST_PROGRESS ?? "";
   const index = Number(readFileSync(progressFile, "utf8"));
-  await suite(parts[index] ?? {})();
+  await suite(parts[index]?.tests ?? {})();
   if (index + 1 === parts.length) return;
   writeFileSync(progressFile, String(index + 1));
   await executeCommand("workbench.action.closeAllEditors");
+  parts[index + 1]?.prepare?.();
   void executeCommand("workbench.action.reloadWindow");
   await new Promise(() => undefined);
 }

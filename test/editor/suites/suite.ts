@@ -17,10 +17,13 @@ export function suite(tests: Tests): () => Promise<void> {
   return async () => {
     for (const [name, test] of Object.entries(tests)) {
       if (!wanted.test(name)) continue;
-      await commands.executeCommand("workbench.action.closeQuickOpen");
-      await commands.executeCommand("workbench.action.closeAllEditors");
       const start = performance.now();
-      const failure = await failureOf(test);
+      // Closing is under the test's time limit too, since it waits for an answer if a file is unsaved.
+      const failure = await failureOf(async () => {
+        await commands.executeCommand("workbench.action.closeQuickOpen");
+        await commands.executeCommand("workbench.action.closeAllEditors");
+        await test();
+      });
       if (failure !== "") await picture(`failed ${name}`.replaceAll(/\W+/g, "-"));
       await report(name, Math.round(performance.now() - start), failure);
       await revertAll();
