@@ -138,8 +138,8 @@ async function playHistory(files: Readonly<Record<string, string>>, seed: number
     const closedFiles = namesWrittenByOthers.delete(name) ? names.map(toFile) : [];
     for (const file of closedFiles) await workspace.close(file);
     if (closedFiles.length > 0) {
-      // An overlay's live objects are evicted by the next scan. A file event starts one, and a request waits for it.
-      await workspace.notify(".git/HEAD");
+      // An overlay's live objects are evicted by the next scan. A manifest's event starts it, and a request waits.
+      await workspace.notify(toFile(name));
       await workspace.editor.diagnostics(workspace.uriOf(configFile));
     }
     await workspace.getTree();
