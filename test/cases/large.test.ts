@@ -65,22 +65,32 @@ describe("C28: 40 managers with 500 keys each", () => {
     fieldsType: "FieldsV1",
     fieldsV1: { "f:data": Object.fromEntries(own.map((key) => [`f:${key}`, {}])) },
   }));
-  const live = objectOf(`${head}  managedFields: ${JSON.stringify(records)}\n${data}`);
+  const parseLive = () => objectOf(`${head}  managedFields: ${JSON.stringify(records)}\n${data}`);
   const text = head + data.replace("key-007-0003: v", "key-007-0003: w");
   const places = ["data:\n  key", "key-007-0003", "key-039-0499", "kind"].map((place) => text.indexOf(place));
 
+  async function openAndCheck(live: Value, openedText: string): Promise<Session> {
+    const opened = await openInSession(openedText, (name) => (name === "big" ? live : undefined));
+    await opened.session.getDiagnostics(uri);
+    return opened.session;
+  }
+
   let session: Session;
-  let took: number;
   beforeAll(async () => {
-    const before = held();
-    ({ session } = await openInSession(text, (name) => (name === "big" ? live : undefined)));
-    await session.getDiagnostics(uri);
-    took = held() - before;
+    session = await openAndCheck(parseLive(), text);
   });
   afterAll(() => session.dispose());
 
-  test("20,000 keys and their managedFields take less than 30 MB", () => {
-    expect(took).toBeLessThan(30_000_000);
+  test("20,000 keys and their managedFields take less than 30 MB", async () => {
+    // A single reading of the heap can be off by 7 MB on a busy machine, so the limit is on the mean of three sessions.
+    // Each has its own live object and text, so that no cache lets them share memory.
+    const liveObjects = [parseLive(), parseLive(), parseLive()];
+    const sessions: Session[] = [];
+    const before = held();
+    for (const [index, live] of liveObjects.entries()) sessions.push(await openAndCheck(live, `${text}# ${index}\n`));
+    const bytesPerSession = (held() - before) / sessions.length;
+    for (const measured of sessions) measured.dispose();
+    expect(bytesPerSession).toBeLessThan(30_000_000);
   });
 
   test("reports one conflict, with the manager that owns the key", async () => {
