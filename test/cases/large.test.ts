@@ -81,7 +81,7 @@ describe("C28: 40 managers with 500 keys each", () => {
   });
   afterAll(() => session.dispose());
 
-  test("20,000 keys and their managedFields take less than 30 MB", async () => {
+  test("20,000 keys and their managedFields take less than 27 MB", async () => {
     // A single reading of the heap can be off by 7 MB on a busy machine, so the limit is on the mean of three sessions.
     // Each has its own live object and text, so that no cache lets them share memory.
     const liveObjects = [parseLive(), parseLive(), parseLive()];
@@ -90,7 +90,7 @@ describe("C28: 40 managers with 500 keys each", () => {
     for (const [index, live] of liveObjects.entries()) sessions.push(await openAndCheck(live, `${text}# ${index}\n`));
     const bytesPerSession = (held() - before) / sessions.length;
     for (const measured of sessions) measured.dispose();
-    expect(bytesPerSession).toBeLessThan(30_000_000);
+    expect(bytesPerSession).toBeLessThan(27_000_000);
   });
 
   test("reports one conflict, with the manager that owns the key", async () => {
