@@ -4,12 +4,14 @@
  * FOLDER, by default dist/release.
  */
 import { execFileSync } from "node:child_process";
-import { chmodSync, copyFileSync, cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { kubectlCompleterName } from "../server/cli/completion/protocol.ts";
 import { withTemporaryFolder } from "../server/io/files/temporaryFolder.ts";
-import { getArchiveName, getExecutableName, listManualPages, type Platform, packageInfo } from "./releaseFiles.ts";
+import { copyPackagedFiles } from "./packagedFiles.ts";
+import { getArchiveName, getExecutableName, listManualPages, type Platform, packageInfo, releaseTag } from "./releaseFiles.ts";
+import { findRepository } from "./repository.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const platform: Platform = {
@@ -98,7 +100,7 @@ await withTemporaryFolder(async (folder) => {
     path.join(folder, "ThirdPartyNotices.txt"),
     `${notices}\n${"-".repeat(80)}\n\nNode.js ${process.version}\n\n${readNodeLicense()}`,
   );
-  for (const page of listManualPages()) cpSync(path.join(root, page), path.join(folder, page));
+  copyPackagedFiles(folder, listManualPages(), findRepository(releaseTag));
   // The paths are relative, since GNU tar takes a Windows drive letter for a host.
   run(folder, "tar", "-czf", archiveName, name, completerName, "LICENSE", "ThirdPartyNotices.txt", "docs");
   const outputFolder = path.resolve(root, process.argv[2] ?? "dist/release");

@@ -1,8 +1,8 @@
 /** Copies the files of the .vsix into a folder, and adapts the links of their Markdown. */
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { listFiles, PackageManager } from "@vscode/vsce";
-import { adaptLinks } from "./markdownLinks.ts";
+import { copyPackagedFile } from "./packagedFiles.ts";
 import type { Repository } from "./repository.ts";
 
 interface Manifest {
@@ -28,14 +28,8 @@ export async function stageExtension(folder: string, repository: Repository | un
   rmSync(folder, { recursive: true, force: true });
   for (const file of files) {
     const copy = path.join(folder, file === extensionPage ? "README.md" : file);
-    mkdirSync(path.dirname(copy), { recursive: true });
-    if (file.endsWith(".md")) {
-      const markdown = readFileSync(path.join(root, file), "utf8");
-      const reachableFiles = webViewPages.includes(file) ? new Set<string>() : linkableFiles;
-      writeFileSync(copy, adaptLinks(markdown, { page: file, linkableFiles: reachableFiles, repository }));
-    } else {
-      cpSync(path.join(root, file), copy);
-    }
+    const reachableFiles = webViewPages.includes(file) ? new Set<string>() : linkableFiles;
+    copyPackagedFile(copy, { page: file, linkableFiles: reachableFiles, repository });
   }
   // vsce would run the build script again, in a folder without sources.
   const packagedManifest = {

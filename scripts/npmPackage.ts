@@ -3,9 +3,10 @@
  * which is private because it describes the extension and lists packages that the bundles hold already.
  * `npm run package:npm` then packs the folder.
  */
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { composeNpmPage } from "./npmPage.ts";
+import { copyPackagedFiles } from "./packagedFiles.ts";
 import { listManualPages, releaseTag } from "./releaseFiles.ts";
 import { findRepository } from "./repository.ts";
 
@@ -24,7 +25,7 @@ const files = [
 const repository = findRepository(releaseTag);
 
 rmSync(folder, { recursive: true, force: true });
-for (const file of files) cpSync(path.join(root, file), path.join(folder, file));
+copyPackagedFiles(folder, files, repository);
 const readme = readFileSync(path.join(root, "README.md"), "utf8");
 writeFileSync(path.join(folder, "README.md"), composeNpmPage(readme, repository));
 const { name, version, description, license, keywords, engines, bin } = JSON.parse(

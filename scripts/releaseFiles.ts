@@ -22,7 +22,8 @@ export const releaseTag: string = `v${packageInfo.version}`;
 
 /** The pages that ship with the command line, since findings point to them. The paths start at the repository's root. */
 export function listManualPages(): readonly string[] {
-  return globSync(["docs/*.md", "docs/rules/*.md"], { cwd: path.join(import.meta.dirname, "..") });
+  const pages = globSync(["docs/*.md", "docs/rules/*.md"], { cwd: path.join(import.meta.dirname, "..") });
+  return pages.map((page) => page.replaceAll(path.sep, "/"));
 }
 
 export function getExecutableName({ os }: Platform): string {

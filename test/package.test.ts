@@ -2,7 +2,7 @@
  * @module-tag slow
  */
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { deflateRawSync } from "node:zlib";
@@ -26,6 +26,7 @@ let packaged: readonly string[];
 beforeAll(async () => {
   execFileSync(process.execPath, ["esbuild.mjs"], { cwd: root });
   bundles = JSON.parse(readFileSync(path.join(root, "dist/bundles.json"), "utf8"));
+  execFileSync(process.execPath, [path.join(root, "scripts/npmPackage.ts")]);
   await stageExtension(staged.offline, undefined);
   await stageExtension(staged.published, parseRepository(`${address}.git`, "v1.2.0"));
   const vsce = path.join(root, "node_modules/@vscode/vsce/vsce");
@@ -128,8 +129,19 @@ test.each([
   expect(() => parseRepository(url, "HEAD")).toThrow("https://github.com/OWNER/NAME"),
 );
 
+test("the npm package has no dead link", () => {
+  const npmFolder = path.join(root, "dist/npm");
+  const links = globSync("**/*.md", { cwd: npmFolder }).flatMap((page) =>
+    listTargets(path.join(npmFolder, page)).map((target) => ({ page, file: target.split("#")[0] ?? "" })),
+  );
+  expect(links).toContainEqual({ page: path.join("docs", "limits.md"), file: "ci.md" });
+  const deadLinks = links.filter(
+    ({ page, file }) => !file.startsWith("https:") && !existsSync(path.join(npmFolder, path.dirname(page), file)),
+  );
+  expect(deadLinks).toEqual([]);
+});
+
 test("the npm package runs standalone", () => {
-  execFileSync(process.execPath, [path.join(root, "scripts/npmPackage.ts")]);
   const { name, version, bin } = JSON.parse(readFileSync(path.join(root, "dist/npm/package.json"), "utf8"));
   const program = path.join(root, "dist/npm", bin["kubectl-ownership"]);
   expect(execFileSync(process.execPath, [program, "--version"], { encoding: "utf8" })).toContain(version);
