@@ -23,8 +23,11 @@ interface InFlightRequest<T> {
 
 /** Creates a cache of at most `maxEntries` values. `getTtlMs` returns how long a given value is kept. */
 export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEntries: number): SingleFlightCache<T> {
-  const cache = new LRUCache<string, { readonly key: string; readonly value: T; readonly expiresAt: number }>({
+  const cache = new LRUCache<string, { readonly value: T }>({
     max: maxEntries,
+    // The library would keep the clock that it saw when it was loaded, and cache its readings with timers.
+    perf: performance,
+    ttlResolution: 0,
   });
   const inFlightByKey = new Map<string, InFlightRequest<T>>();
 
@@ -49,15 +52,14 @@ export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEn
   function cacheValue(key: string, value: T): void {
     const ttlMs = getTtlMs(value);
     if (ttlMs <= 0) return;
-    const now = performance.now();
-    for (const entry of [...cache.values()]) if (entry.expiresAt <= now) cache.delete(entry.key);
-    cache.set(key, { key, value, expiresAt: now + ttlMs });
+    cache.purgeStale();
+    cache.set(key, { value }, { ttl: ttlMs });
   }
 
   return {
     async get(key, signal, request) {
       const entry = cache.get(key);
-      if (entry !== undefined && entry.expiresAt > performance.now()) return entry.value;
+      if (entry !== undefined) return entry.value;
       if (signal.aborted) return undefined;
       const inFlightRequest = inFlightByKey.get(key) ?? startRequest(key, request);
       inFlightRequest.waiterCount++;
@@ -78,7 +80,7 @@ export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEn
       });
     },
     evict(value) {
-      for (const entry of [...cache.values()]) if (entry.value === value) cache.delete(entry.key);
+      for (const [key, entry] of [...cache]) if (entry.value === value) cache.delete(key);
     },
     evictAll() {
       cache.clear();

@@ -41,7 +41,7 @@ test("concurrent callers share one load, cached until its TTL", async () => {
   const both = Promise.all([ask(), ask()]);
   await land();
   expect(await both).toEqual([1, 1]);
-  vi.advanceTimersByTime(999);
+  vi.advanceTimersByTime(1_000);
   expect(await ask()).toBe(1);
   vi.advanceTimersByTime(1);
   const later = ask();
@@ -92,7 +92,7 @@ test("an outdated result is invalidated once, however many callers report it", a
 
 test.each<[string, (memory: SingleFlightCache<Answer>) => void]>([
   ["forgotten", (memory) => memory.evictAll()],
-  ["out of date", () => vi.advanceTimersByTime(1_000)],
+  ["out of date", () => vi.advanceTimersByTime(1_001)],
 ])("entries that are %s are freed by the next load", async (_, end) => {
   const memory = createSingleFlightCache<Answer>(() => 1_000, 100);
   const kept: WeakRef<Answer>[] = [];
