@@ -9,7 +9,7 @@ import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/va
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { declaredConfidence } from "../../shared/ownership/model/confidence.ts";
+import { declaredByUser } from "../../shared/ownership/model/confidence.ts";
 import {
   type Applier,
   decodeLiveObject,
@@ -78,7 +78,7 @@ export function applier(manager: string, change: Partial<Applier & { readonly de
     manager,
     with: "server-side",
     force: false,
-    confidence: declaredConfidence,
+    confidence: declaredByUser,
     evidence: "by the test",
     ...change,
   };

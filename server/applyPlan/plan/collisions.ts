@@ -7,8 +7,8 @@ import { asMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/v
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { decodeLiveObject, getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import {
-  competitorsByKind,
   type ExclusiveKey,
+  holdersByKind,
   listExclusiveKeys,
   takesOverAutoscaler,
 } from "../../../shared/ownership/refusals/exclusiveKeys.ts";
@@ -47,7 +47,7 @@ interface Holder {
 }
 
 const ingressClasses = { apiVersion: "networking.k8s.io/v1", kind: "IngressClass", plural: "ingressclasses" };
-const holderKinds = new Set([...competitorsByKind.values()].flat().map(({ kind }) => kind));
+const holderKinds = new Set([...holdersByKind.values()].flat().map(({ kind }) => kind));
 const identify = ({ description, scope }: ExclusiveKey): string => `${description}\n${scope}`;
 const listKeyIds = (live: Value | undefined): readonly string[] =>
   listExclusiveKeys(live ?? null, stringAt(live, "metadata", "namespace")).map(identify);
@@ -104,7 +104,7 @@ export async function findCollisions(
         )
         .map((removal) => ({ live: removal.getLive() ?? null, removal }));
     const listed = await Promise.all(
-      (competitorsByKind.get(key.kind) ?? []).map(async (resource) => {
+      (holdersByKind.get(key.kind) ?? []).map(async (resource) => {
         // Node ports are unique across the cluster, so list all namespaces first. RBAC may allow only the object's own.
         const everywhere = key.kind === "Service" ? await list(object, resource) : [];
         return everywhere.length > 0 ? everywhere : list(object, resource, key.namespace);
@@ -138,7 +138,7 @@ export async function findCollisions(
 
   async function check(object: LinkedObject): Promise<Collision | readonly never[]> {
     const { planned, key, getLive, getManifest } = object;
-    if (!competitorsByKind.has(key.kind) || planned.action === "unchanged" || planned.removal !== undefined) return [];
+    if (!holdersByKind.has(key.kind) || planned.action === "unchanged" || planned.removal !== undefined) return [];
     // Skip an Ingress or autoscaler that already exists: the admission webhook may already have accepted its overlap
     // with another object.
     if (key.kind !== "Service" && getLive() !== undefined) return [];

@@ -6,7 +6,7 @@ import { isMap, type Value, type ValueMap, valueAt } from "../../../shared/field
 import { describeMaskedSecrets } from "../../../shared/masking/tokens.ts";
 import { createEditRequest } from "../../../shared/ownership/consequences/editPatch.ts";
 import type { WriteEffect, WrittenField } from "../../../shared/ownership/consequences/writeEffects.ts";
-import { declaredConfidence } from "../../../shared/ownership/model/confidence.ts";
+import { declaredByUser } from "../../../shared/ownership/model/confidence.ts";
 import { type Finding, verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import type { DeployingUnit, ValueOrigin } from "../../../shared/ownership/model/origin.ts";
 import type { DecidedApplier, LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -142,7 +142,7 @@ const validatingApplier: DecidedApplier = {
   manager: kubectlClientSideManager,
   with: "client-side",
   force: null,
-  confidence: declaredConfidence,
+  confidence: declaredByUser,
   evidence: "",
 };
 

@@ -31,9 +31,13 @@ export function describeWriteEffects(names: ManagerNameSettings, effects: readon
 
 function describeEffect(names: ManagerNameSettings, effect: WriteEffect): string {
   const fieldNames = formatFieldPaths(effect.paths.map((path) => ({ path })));
-  const competitors = [...new Set(effect.conflictsWith.map((manager) => getManagerDisplayName(manager, names)))];
+  const conflictingManagers = [
+    ...new Set(effect.conflictsWith.map((manager) => getManagerDisplayName(manager, names))),
+  ];
   const cause =
-    effect.outcome === "fails" ? `${formatList(competitors)} ${pluralize(competitors.length, "sets", "set")} ` : "";
+    effect.outcome === "fails"
+      ? `${formatList(conflictingManagers)} ${pluralize(conflictingManagers.length, "sets", "set")} `
+      : "";
   return `${startSentence(describeWriteOutcome(names, effect))}: ${cause}${fieldNames}`;
 }
 

@@ -14,7 +14,7 @@ import {
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { readMaskedByteLength } from "../../../shared/masking/tokens.ts";
 import type { ApplyPolicy } from "../../../shared/ownership/model/applyPolicy.ts";
-import { evidencedConfidence } from "../../../shared/ownership/model/confidence.ts";
+import { knownFromEvidence } from "../../../shared/ownership/model/confidence.ts";
 import type {
   DeployingUnit,
   LastRun,
@@ -267,7 +267,7 @@ function readManifestUnit(
 
 function toApplier(manager: string, method: ApplyMethod): DecidedApplier {
   const force = forcesConflicts(manager, method);
-  return { decided: true, manager, with: method, force, confidence: evidencedConfidence, evidence: "" };
+  return { decided: true, manager, with: method, force, confidence: knownFromEvidence, evidence: "" };
 }
 
 function toUndo({ force }: DecidedApplier, at: Undo["at"]): Undo {

@@ -7,7 +7,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
-import { evidencedConfidence, isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
+import { isDeployerDeclared, knownFromEvidence } from "../../../shared/ownership/model/confidence.ts";
 import type { Applier, DecidedApplier } from "../../../shared/ownership/model/snapshot.ts";
 import { isAdoptedByHand, type MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { forcesConflicts } from "../../../shared/ownership/owners/managers.ts";
@@ -52,7 +52,7 @@ export function findUnitApplier(
     manager,
     with: method,
     force: forcesConflicts(manager, method),
-    confidence: evidencedConfidence,
+    confidence: knownFromEvidence,
     evidence,
   };
 }

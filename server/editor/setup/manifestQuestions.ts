@@ -78,8 +78,8 @@ function askForApplier(snapshots: readonly Snapshot[], commands: readonly SetupP
       ? !isDeployerDeclared(applier) && live.live.managedFields.some(({ manager }) => manager === chosen.manager)
       : !applier.isExempt);
   const doubtful = snapshots.filter((snapshot) => !commands.some((command) => isAssumed(command, snapshot)));
-  const competitors = commands.filter((command) => doubtful.some((snapshot) => mayBeRight(command, snapshot)));
-  return toCommandQuestion(competitors, "how it is applied", []);
+  const candidates = commands.filter((command) => doubtful.some((snapshot) => mayBeRight(command, snapshot)));
+  return toCommandQuestion(candidates, "how it is applied", []);
 }
 
 function toCommandQuestion(

@@ -89,13 +89,13 @@ export function reviseFindings(
   const keptByField = groupByEachKey(keptFindings, listRowFieldIds);
   const added = planned.flatMap(({ plan, finding }) => {
     if (finding.file !== file || isSaid(finding)) return [];
-    const competitorsPerField = listRowFieldIds(finding).map(
+    const findingsPerField = listRowFieldIds(finding).map(
       (id) => keptByField.get(id)?.filter((own) => mayBeOfUnit(own, plan)) ?? [],
     );
     const isAsGrave = (own: FileFinding): boolean => compareSeverities(own.severity, finding.severity) <= 0;
-    if (competitorsPerField.length > 0 && competitorsPerField.every((competitors) => competitors.some(isAsGrave)))
+    if (findingsPerField.length > 0 && findingsPerField.every((findingsOfField) => findingsOfField.some(isAsGrave)))
       return [];
-    for (const own of competitorsPerField.flat())
+    for (const own of findingsPerField.flat())
       if (compareSeverities(own.severity, finding.severity) >= 0) overruled.add(identifyFinding(own));
     return toShownFinding(finding, plan);
   });

@@ -23,7 +23,7 @@ import { mergeValidatedValues } from "../../typed/merge.ts";
 import { extractItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { memoize } from "../../util/collections.ts";
-import { evidencedConfidence } from "../model/confidence.ts";
+import { knownFromEvidence } from "../model/confidence.ts";
 import { withDefaults } from "../model/defaults.ts";
 import type { DecidedApplier, LiveLookupResult, LiveObject, Snapshot } from "../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../model/stringData.ts";
@@ -122,7 +122,7 @@ function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveO
           manager: kubectlManager,
           with: "server-side",
           force: false,
-          confidence: evidencedConfidence,
+          confidence: knownFromEvidence,
           evidence,
         }
       : undefined;

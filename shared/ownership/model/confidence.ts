@@ -28,8 +28,10 @@ export interface ApplierConfidence {
   readonly method: ConfidenceLevel<MethodGuess>;
 }
 
-export const declaredConfidence: ApplierConfidence = { deployer: "declared", method: "declared" };
-export const evidencedConfidence: ApplierConfidence = { deployer: "evidenced", method: "evidenced" };
+/** The user has named both the deployer and its method, by a flag, a setting or a deploy command. */
+export const declaredByUser: ApplierConfidence = { deployer: "declared", method: "declared" };
+/** The cluster or the repository shows both, as with the managedFields entry of a Flux Kustomization. */
+export const knownFromEvidence: ApplierConfidence = { deployer: "evidenced", method: "evidenced" };
 
 /** Undefined unless the level is a guess. */
 export function findGuess<Guess extends string>(level: ConfidenceLevel<Guess>): Guess | undefined {

@@ -18,7 +18,7 @@ export interface ExclusiveKey {
 }
 
 /** Maps each kind that has exclusive keys to the kinds of object that may already use the same key. */
-export const competitorsByKind: ReadonlyMap<
+export const holdersByKind: ReadonlyMap<
   string,
   readonly { readonly apiVersion: string; readonly kind: string; readonly plural: string }[]
 > = new Map([

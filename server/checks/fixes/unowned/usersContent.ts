@@ -54,18 +54,18 @@ export function findLastAppliedValue(snapshot: Snapshot, path: FieldPath): Value
 
 /**
  * Whether the applier is certain enough to remove other managers' fields. An export holds the fields of every manager,
- * so it resembles any of their entries, and an applier that was inferred from it must also have no competitor.
+ * so it resembles any of their entries, and an applier that was inferred from it must also be the only candidate.
  */
 export const isApplierKnown: (snapshot: Snapshot) => boolean = memoize((snapshot) => {
   const { applier, live } = snapshot;
   if (!applier.decided) return false;
   if (isDeployerDeclared(applier)) return true;
   if (needsNeighbours(applier)) return false;
-  return live.state !== "live" || !isExportedFromCluster(snapshot) || !hasCompetitor(snapshot, live.live);
+  return live.state !== "live" || !isExportedFromCluster(snapshot) || !hasOtherDeployer(snapshot, live.live);
 });
 
 /** Whether another manager may have written the object's content instead of the inferred applier. */
-function hasCompetitor(snapshot: Snapshot, live: LiveObject): boolean {
+function hasOtherDeployer(snapshot: Snapshot, live: LiveObject): boolean {
   const entries = live.managedFields.filter(({ subresource }) => subresource === "");
   const ownEntries = entries.filter((entry) => isCertainlyUsersEntry(snapshot, entry));
   const otherEntries = entries.filter((entry) => !ownEntries.includes(entry));

@@ -93,19 +93,20 @@ function describeDisagreement(snapshot: Snapshot, otherUnit: string): string {
   const { live, applier, kind } = snapshot;
   const result = predictStoredResult(snapshot);
   if (live.state !== "live" || result === undefined || !applier.decided) return "";
-  const competitors = live.live.managedFields.filter((entry) => getManagerRole(snapshot, entry) === "deployer");
+  const otherDeployers = live.live.managedFields.filter((entry) => getManagerRole(snapshot, entry) === "deployer");
   // A client-side apply owns only the values that it has changed, but its annotation lists all.
-  const record = competitors.some(ownsLastAppliedAnnotation) ? readLastAppliedObject(live.live) : undefined;
+  const record = otherDeployers.some(ownsLastAppliedAnnotation) ? readLastAppliedObject(live.live) : undefined;
   const isTheirs = (path: FieldPath): boolean =>
-    competitors.some(({ fields }) => hasAtOrBelow(fields, path)) || valueAtPath(record, path, kind.type) !== undefined;
+    otherDeployers.some(({ fields }) => hasAtOrBelow(fields, path)) ||
+    valueAtPath(record, path, kind.type) !== undefined;
   const names = listConsequences(snapshot, result)
     .filter(({ category, change }) => change?.before !== undefined && category !== "bookkeeping")
     // Units of one tool share a field manager.
-    .filter(({ path }) => competitors.length === 0 || isTheirs(path))
+    .filter(({ path }) => otherDeployers.length === 0 || isTheirs(path))
     .map(({ path }) => formatShortFieldPath(path));
   if (names.length === 0) return "";
   const fields = formatList(names, maxListedFields);
-  if (competitors.length === 0) return `. This version changes ${fields}`;
+  if (otherDeployers.length === 0) return `. This version changes ${fields}`;
   const blocks = applier.with === "server-side" && applier.force === false ? ", which then blocks yours" : "";
   return `. The two disagree on ${fields}: the next apply by ${otherUnit} sets ${pluralize(names.length, "it", "them")} back${blocks}`;
 }

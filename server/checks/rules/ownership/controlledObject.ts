@@ -2,7 +2,7 @@ import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { leaves, size } from "../../../../shared/fieldpath/set.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
-import { evidencedConfidence } from "../../../../shared/ownership/model/confidence.ts";
+import { knownFromEvidence } from "../../../../shared/ownership/model/confidence.ts";
 import type { ValueOrigin } from "../../../../shared/ownership/model/origin.ts";
 import { getUpToDateLiveObject, type LiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isPlatformManager, isUsersOwnManager } from "../../../../shared/ownership/owners/managers.ts";
@@ -147,7 +147,7 @@ function listEditedPlatformFields(
     manager: "kubectl",
     with: "server-side",
     force: true,
-    confidence: evidencedConfidence,
+    confidence: knownFromEvidence,
     evidence: "",
   } as const;
   return listDiffRows(applier.decided ? snapshot : { ...snapshot, applier: forcingApplier })

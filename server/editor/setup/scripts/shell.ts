@@ -79,7 +79,8 @@ export function listShellCommands(
         getOrCompute(exportIndexesByName, argument.type === "Word" ? argument.value : argument.name, () => index);
     if (!folderPrograms.includes(program?.text ?? ""))
       commands.push({ words, folder: shell.folder, isConditional, readEnvironment });
-    // An unknown folder is mostly the script's own or the repository's, which are tried anyway.
+    // After `cd "$DIR"` with an unknown DIR, paths are taken as they are written. Such a variable usually names the
+    // folder of the script or the top of the repository, and relative paths are looked up from both.
     else shell.folder = target === undefined || target.isUnknown ? "." : path.posix.join(shell.folder, target.text);
   }
 

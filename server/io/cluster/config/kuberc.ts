@@ -12,7 +12,7 @@ export interface Kuberc {
   readonly file: string;
   /** The Preference documents, also those of an unknown version. */
   readonly preferences: readonly Value[];
-  /** Set if the file has content, and none that we understand. It follows the file's name. */
+  /** Why no preference could be taken from a file that is not empty. It completes a sentence: "FILE cannot be read". */
   readonly problem?: string;
 }
 

@@ -1,7 +1,7 @@
 /** Says when an applier that wrote the live object is only a guess for the file, and what is likeliest instead. */
 
 import { kubectlManager } from "../../../apply/lastApplied.ts";
-import { type DeployerGuess, evidencedConfidence, findGuess } from "../../model/confidence.ts";
+import { type DeployerGuess, findGuess, knownFromEvidence } from "../../model/confidence.ts";
 import type { Applier, DecidedApplier } from "../../model/snapshot.ts";
 import { hasManagerTrait, isHelmManager } from "../managers.ts";
 import { type ConfiguredApplier, isKubectlApplyManager } from "./applier.ts";
@@ -54,7 +54,7 @@ function createKubectlApplier({ force, kubectlDefaults }: ConfiguredApplier): De
     manager: kubectlManager,
     with: "server-side",
     force: force ?? kubectlDefaults?.forcesConflicts ?? false,
-    confidence: evidencedConfidence,
+    confidence: knownFromEvidence,
     evidence: "because it is the likeliest alternative",
   };
 }

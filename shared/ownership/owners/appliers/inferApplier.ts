@@ -7,7 +7,7 @@ import { kubectlManager } from "../../../apply/lastApplied.ts";
 import { difference, type FieldSet, isEmpty, size } from "../../../fieldpath/set.ts";
 import { memoize } from "../../../util/collections.ts";
 import { formatCount } from "../../../util/text.ts";
-import { evidencedConfidence } from "../../model/confidence.ts";
+import { knownFromEvidence } from "../../model/confidence.ts";
 import type { Applier, ApplyMethod, DecidedApplier, LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { isTrackingLabel } from "../deployers.ts";
 import { findKnownManager, forcesConflicts, getManagerDisplayName } from "../managers.ts";
@@ -304,7 +304,7 @@ export function createDecidedApplier(manager: string, method: ApplyMethod, evide
     manager,
     with: method,
     force: forcesConflicts(manager, method),
-    confidence: evidencedConfidence,
+    confidence: knownFromEvidence,
     evidence: `because ${evidence}`,
   };
 }

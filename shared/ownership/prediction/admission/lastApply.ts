@@ -3,7 +3,7 @@
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { memoize } from "../../../util/collections.ts";
 import type { AdmissionChange } from "../../model/admissionChange.ts";
-import { declaredConfidence } from "../../model/confidence.ts";
+import { declaredByUser } from "../../model/confidence.ts";
 import { isInLastRelease } from "../../model/releaseState.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { ownsLastAppliedAnnotation } from "../../owners/owners.ts";
@@ -28,7 +28,7 @@ const toRecordedApply = memoize((snapshot: Snapshot): Snapshot | undefined => {
       manager: entry.manager,
       with: "client-side",
       force: null,
-      confidence: declaredConfidence,
+      confidence: declaredByUser,
       evidence: "",
     },
   };

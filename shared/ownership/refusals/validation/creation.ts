@@ -1,6 +1,6 @@
 import { printPath } from "../../../fieldpath/printPath.ts";
 import { memoize } from "../../../util/collections.ts";
-import { declaredConfidence } from "../../model/confidence.ts";
+import { declaredByUser } from "../../model/confidence.ts";
 import type { Applier, Snapshot } from "../../model/snapshot.ts";
 import { findInvalidFields } from "./invalidFields.ts";
 
@@ -14,7 +14,7 @@ export const listCreationProblems: (snapshot: Snapshot) => readonly string[] = m
     manager: "",
     with: "replace",
     force: null,
-    confidence: declaredConfidence,
+    confidence: declaredByUser,
     partial: false,
     evidence: "",
   };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
-import { evidencedConfidence } from "../../../../shared/ownership/model/confidence.ts";
+import { knownFromEvidence } from "../../../../shared/ownership/model/confidence.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { applier } from "../../../support/snapshots.ts";
@@ -59,7 +59,7 @@ data:
     ]);
     const inferred = {
       ...snapshot,
-      applier: applier("ci", { confidence: evidencedConfidence }),
+      applier: applier("ci", { confidence: knownFromEvidence }),
       names: { aliases: {}, us: ["old-*"] },
     };
     expect(checkSnapshot(inferred).map(({ code }) => code)).toEqual(["left-behind"]);

@@ -10,7 +10,7 @@ import { buildJsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { listStderrNotes } from "../../../../server/cli/reports/notes.ts";
 import { printTextReport } from "../../../../server/cli/reports/textReport.ts";
 import { createFilesUnit } from "../../../../server/desiredState/deployers/applyUnit.ts";
-import { declaredConfidence, evidencedConfidence } from "../../../../shared/ownership/model/confidence.ts";
+import { declaredByUser, knownFromEvidence } from "../../../../shared/ownership/model/confidence.ts";
 import type { Applier, LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
 
 const text = "# 😀\nspec: {replicas: 2}\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";
@@ -20,7 +20,7 @@ const decided: Applier = {
   manager: "team-cd",
   with: "server-side",
   force: false,
-  confidence: evidencedConfidence,
+  confidence: knownFromEvidence,
   evidence: "because it set 12 of this file's 13 fields in the cluster",
 };
 const undecided: Applier = {
@@ -279,11 +279,7 @@ describe("notes", () => {
         "applies server-side as team-cd, with force: Deployment shop/web (because it set 12 of this file's 13 fields in the cluster)",
       ],
     ],
-    [
-      "nothing for a configured manager",
-      { objects: [report({ ...decided, confidence: declaredConfidence }, live)] },
-      [],
-    ],
+    ["nothing for a configured manager", { objects: [report({ ...decided, confidence: declaredByUser }, live)] }, []],
     ["no manager for an absent object", { objects: [report(decided, { state: "absent", source: cluster })] }, []],
     [
       "a request to name an unknown manager",

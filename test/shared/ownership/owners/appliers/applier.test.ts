@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { evidencedConfidence } from "../../../../../shared/ownership/model/confidence.ts";
+import { knownFromEvidence } from "../../../../../shared/ownership/model/confidence.ts";
 import type { Applier } from "../../../../../shared/ownership/model/snapshot.ts";
 import { type ConfiguredApplier, chooseApplier } from "../../../../../shared/ownership/owners/appliers/applier.ts";
 import { createFolderApplierTally } from "../../../../../shared/ownership/owners/appliers/folderVotes.ts";
@@ -21,13 +21,13 @@ const unknown: Applier = {
 };
 const flux = applier("kustomize-controller", {
   force: true,
-  confidence: evidencedConfidence,
+  confidence: knownFromEvidence,
   evidence: "because it set 4 of this file's 4 fields in the cluster",
 });
 const helm = applier("helm", {
   with: "helm3",
   force: null,
-  confidence: evidencedConfidence,
+  confidence: knownFromEvidence,
   evidence: "because it set 4 of this file's 4 fields in the cluster",
 });
 
@@ -62,7 +62,7 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
   ],
   [
     "client-side kubectl apply has a default manager name",
-    [{}, { ...auto, with: "client-side" }, applier("kubectl", { confidence: evidencedConfidence })],
+    [{}, { ...auto, with: "client-side" }, applier("kubectl", { confidence: knownFromEvidence })],
     { manager: "kubectl-client-side-apply", with: "client-side" },
   ],
   [
@@ -87,7 +87,7 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
   [
     "complete is configured for an inferred manager",
     [{}, { ...auto, partial: false }, flux],
-    { confidence: evidencedConfidence, partial: false },
+    { confidence: knownFromEvidence, partial: false },
   ],
   ["force has no meaning client-side", [{}, { ...auto, force: true }, helm], { force: null }],
   [
