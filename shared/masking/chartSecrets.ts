@@ -10,8 +10,8 @@ import { type KeyedHashFunction, maskText } from "./tokens.ts";
 
 export function collectChartSecrets(values: readonly Value[], digest: KeyedHashFunction): Secrets {
   // In a list, a map of values is not taken for a Secret.
-  return collectSecrets(values).flatMap(({ text, isByName }) =>
-    isPlainText(text) ? [] : { text: maskText(text, digest), isByName },
+  return collectSecrets(values).flatMap(({ text, isSuspected }) =>
+    isPlainText(text) ? [] : { text: maskText(text, digest), isSuspected },
   );
 }
 

@@ -1,8 +1,9 @@
 /** Decides which values of a deploy command may be printed. */
 
 import { encodeUtf8 } from "../util/encoding.ts";
+import { findLikelySecrets } from "./likelySecrets.ts";
 import { judgeName, namesSecret, type Secrecy } from "./secretNames.ts";
-import { isHarmless, isSettingValue } from "./settingValues.ts";
+import { isHarmless } from "./settingValues.ts";
 import { minSecretLength } from "./storedValues.ts";
 import { describeHiddenValue } from "./tokens.ts";
 
@@ -17,7 +18,7 @@ function judgeValueName(name: string): Secrecy {
  */
 export function mustHideSetValue(name: string, text: string, publicTexts: readonly string[]): boolean {
   if (isHarmless(text)) return false;
-  if (!isSettingValue(judgeValueName(name), text) || hideLogin(text) !== text) return true;
+  if (mayBeCredential(name, text)) return true;
   return text.length >= minSecretLength && !publicTexts.some((publicText) => publicText.includes(text));
 }
 
@@ -26,13 +27,13 @@ export function looksSecret(name: string, text: string): boolean {
   if (isHarmless(text)) return false;
   // JSON has keys of its own, and a list's item may be named by a value, as in `env[0].name=DB_PASSWORD`.
   const hasKeys = /[{=]/.test(text) || name.includes("[");
-  const isRandom = (word: string): boolean => word.length >= minTokenLength && /\d/.test(word) && /[a-z]/i.test(word);
-  const hasLogin = hideLogin(text) !== text || /:[^:@/]{1,200}@/.test(text);
   const hasSecretKey = hasKeys && text.split(/[^\w.-]+/).some((word) => namesSecret(judgeName("plain", word)));
-  return !isSettingValue(judgeValueName(name), text) || hasSecretKey || hasLogin || text.split(/[^\w+]/).some(isRandom);
+  return hasSecretKey || mayBeCredential(name, text);
 }
 
-const minTokenLength = 16;
+function mayBeCredential(name: string, text: string): boolean {
+  return findLikelySecrets(text, judgeValueName(name)).length > 0 || hideLogin(text) !== text;
+}
 
 export function describeHiddenText(text: string): string {
   return describeHiddenValue(encodeUtf8(text).length);

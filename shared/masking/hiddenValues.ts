@@ -1,5 +1,5 @@
 /**
- * The one decision of what reports hide besides the values in a Secret: what `likelySecrets.ts` finds by its name, and
+ * The one decision of what reports hide besides the values in a Secret: what `likelySecrets.ts` finds by its name or form, and
  * the same text wherever else it occurs in the release or overlay, as well as the value of one of its Secrets.
  *
  * Invariant: a secret of the cluster decides only what is hidden of the cluster's values. Otherwise the author of a
@@ -34,12 +34,12 @@ import { type KeyedHashFunction, maskLine, maskText, readMaskedByteLength } from
 /** The secrets of some objects, each as its text or as its token. Not for output. */
 export type Secrets = readonly {
   readonly text: string;
-  /** Whether only its name suggests that it is one. */
-  readonly isByName: boolean;
+  /** Whether only its name or its form suggests that it is one. */
+  readonly isSuspected: boolean;
 }[];
 
 export interface MaskingOptions {
-  /** Shows what is hidden only by its name. */
+  /** Shows what is hidden only by its name or its form. */
   readonly showsHidden?: true | undefined;
 }
 
@@ -56,10 +56,10 @@ export interface ValueHider {
   mask(value: Value, path: FieldPath, alsoHidden?: SecretSearch): Value;
   /** Lists the texts that `mask` hides, and the secrets within them. */
   list(value: Value | undefined, path: FieldPath): readonly string[];
-  /** Whether what the names suggest of a text is hidden. */
+  /** Whether what may be a credential in a text is hidden. */
   hides(secret: LikelySecret, text: string): boolean;
   /** Lists those of the hidden texts that `showsHidden` would show. */
-  listByName(value: Value | undefined, path: FieldPath): readonly string[];
+  listSuspected(value: Value | undefined, path: FieldPath): readonly string[];
 }
 
 export interface Masking {
@@ -80,20 +80,19 @@ export function collectSecrets(value: Value | undefined, path: FieldPath = []): 
     const tokens = versions.flatMap((one) =>
       ["data", "stringData"].flatMap((key) => listScalarTexts(valueAt(one, key))),
     );
-    return tokens.map((text) => ({ text, isByName: false }));
+    return tokens.map((text) => ({ text, isSuspected: false }));
   }
-  const isByNameByWord = new Map<string, boolean>();
+  const words = new Set<string>();
   mapTexts(value, judgePath(path), (text, likely) => {
-    for (const { words, isByName } of likely)
-      for (const word of words) isByNameByWord.set(word, isByName && isByNameByWord.get(word) !== false);
+    for (const { word } of likely) words.add(word);
     return text;
   });
-  return [...isByNameByWord].map(([text, isByName]) => ({ text, isByName }));
+  return [...words].map((text) => ({ text, isSuspected: true }));
 }
 
 /** What Helm's last release has may come from its stored values, which no flag shows. */
 export function markAsStored(secrets: Secrets): Secrets {
-  return secrets.map(({ text }) => ({ text, isByName: false }));
+  return secrets.map(({ text }) => ({ text, isSuspected: false }));
 }
 
 /** Collects what `former` has where `current` takes a variable from a Secret, or has one of `secrets`. */
@@ -114,7 +113,7 @@ export function collectFormerSecrets(
     search ??= createSearch(secrets, digest);
     return search(text);
   });
-  return texts.map((text) => ({ text, isByName: false }));
+  return texts.map((text) => ({ text, isSuspected: false }));
 }
 
 /** Masks what an earlier pod template had where the live one takes a variable from a Secret, however plain it is. */
@@ -150,16 +149,16 @@ export function decideLiveMasking(
 
 function createHider(secrets: Secrets, digest: KeyedHashFunction, options: HiderOptions): ValueHider {
   const { showsHidden = false, publicTexts } = options;
-  const certainSecrets = secrets.filter(({ isByName }) => !isByName);
+  const certainSecrets = secrets.filter(({ isSuspected }) => !isSuspected);
   const search = createSearch(showsHidden ? certainSecrets : secrets, digest, publicTexts);
   const certainTexts = new Set(certainSecrets.map(({ text }) => text));
   // The search passes over plain texts, such as a Secret's value that is one short word.
   const isCertain = (word: string): boolean =>
     [word, maskText(word, digest), maskText(`${word}\n`, digest)].some((form) => certainTexts.has(form));
-  function isOnlyByName({ start, end, words, isByName }: LikelySecret, text: string): boolean {
-    return isByName && ![...words, ...(text.slice(start, end).match(/\w+/g) ?? [])].some(isCertain);
+  function isOnlySuspected({ start, end, word }: LikelySecret, text: string): boolean {
+    return certainTexts.size === 0 || ![word, ...(text.slice(start, end).match(/\w+/g) ?? [])].some(isCertain);
   }
-  const hides: ValueHider["hides"] = (secret, text) => !showsHidden || !isOnlyByName(secret, text);
+  const hides: ValueHider["hides"] = (secret, text) => !showsHidden || !isOnlySuspected(secret, text);
   const findHidden = (text: string, likely: readonly LikelySecret[]): readonly Range[] => [
     ...likely.filter((secret) => hides(secret, text)),
     ...search(text),
@@ -175,7 +174,7 @@ function createHider(secrets: Secrets, digest: KeyedHashFunction, options: Hider
     list(value, path) {
       const hiddenTexts = new Set<string>();
       mapTexts(value ?? null, judgePath(path), (text, likely) => {
-        for (const secret of likely) if (hides(secret, text)) for (const word of secret.words) hiddenTexts.add(word);
+        for (const secret of likely) if (hides(secret, text)) hiddenTexts.add(secret.word);
         for (const { start, end } of joinRanges(findHidden(text, likely)))
           for (const line of text.slice(start, end).split("\n")) hiddenTexts.add(line.trim());
         return text;
@@ -183,10 +182,11 @@ function createHider(secrets: Secrets, digest: KeyedHashFunction, options: Hider
       hiddenTexts.delete("");
       return [...hiddenTexts];
     },
-    listByName(value, path) {
+    listSuspected(value, path) {
       const parts: string[] = [];
       mapTexts(showsHidden ? null : (value ?? null), judgePath(path), (text, likely) => {
-        for (const secret of likely) if (isOnlyByName(secret, text)) parts.push(text.slice(secret.start, secret.end));
+        for (const secret of likely)
+          if (isOnlySuspected(secret, text)) parts.push(text.slice(secret.start, secret.end));
         return text;
       });
       return parts.flatMap((part) => part.split("\n").map((line) => line.trim())).filter((line) => line !== "");

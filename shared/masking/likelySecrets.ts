@@ -1,6 +1,7 @@
 /**
- * Finds the values outside a Secret whose name suggests one, such as the variable `DB_PASSWORD` or a line `token: …` in
- * a ConfigMap. `secretNames.ts` judges the name, `settingValues.ts` the value, and `secretsInText.ts` the lines of a text.
+ * Decides what may be a credential outside a Secret. A value counts by its name, as the variable `DB_PASSWORD` does, or
+ * by its form, as a long random run does. `secretNames.ts` judges a name, `settingValues.ts` the value under it,
+ * `secretsInText.ts` the names in a text, and `secretForms.ts` the forms.
  */
 
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
@@ -9,15 +10,18 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, mapItems, mapValues, stringAt, type Value } from "../fieldpath/value.ts";
 import type { Range } from "../manifest/model.ts";
 import { binarySearch } from "../util/collections.ts";
+import { withoutScheme } from "./namesInLine.ts";
 import { findCiphertexts } from "./objectDiffs.ts";
 import { replaceRanges } from "./ranges.ts";
-import { judgeEntry, judgeItem, judgeName, type Secrecy } from "./secretNames.ts";
-import { findSecretsInText, hasKeyedLines, type LikelySecret, withoutScheme } from "./secretsInText.ts";
+import { findSecretForms } from "./secretForms.ts";
+import { judgeEntry, judgeItem, judgeName, type Secrecy, suggestsSecret } from "./secretNames.ts";
+import { findSecretsInText, type LikelySecret } from "./secretsInText.ts";
 import { isHarmless, isSettingValue } from "./settingValues.ts";
+import { hasKeyedLines } from "./textLines.ts";
 import { containsMaskToken, type KeyedHashFunction, maskLine, maskText, readMaskedByteLength } from "./tokens.ts";
 
 /**
- * Replaces what the names suggest with tokens, or what `findHidden` makes of that. Returns the same instance if that is
+ * Replaces what may be a credential with tokens, or what `findHidden` makes of that. Returns the same instance if that is
  * nothing.
  */
 export function maskLikelySecrets(
@@ -31,7 +35,7 @@ export function maskLikelySecrets(
   );
 }
 
-/** Replaces each text and number that may be hidden. `likely` is what the names suggest of it. */
+/** Replaces each text and number that may be hidden. `likely` has the parts of it that may be a credential. */
 export function mapTexts(
   value: Value,
   secrecy: Secrecy,
@@ -74,12 +78,19 @@ export function judgePath(path: FieldPath): Secrecy {
 
 export function findLikelySecrets(text: string, secrecy: Secrecy): readonly LikelySecret[] {
   if (secrecy === "reference" || secrecy === "opaque" || isHarmless(text)) return [];
-  const isByLine = secrecy === "plain" || hasKeyedLines(text);
-  const inLines = findSecretsInText(text, isByLine ? secrecy : "plain");
-  const ciphertexts = isByLine && inLines.length === 0 ? [] : findCiphertexts(text);
-  if (ciphertexts.length > 0) return inLines.filter((secret) => !startsInOne(secret, ciphertexts));
-  if (isByLine || containsMaskToken(text) || isSettingValue(secrecy, text)) return inLines;
-  return [{ start: 0, end: text.length, words: [withoutScheme(text.trim())], isByName: true }, ...inLines];
+  const isByLine = !suggestsSecret(secrecy) || hasKeyedLines(text);
+  const parts = [
+    ...findSecretsInText(text, isByLine ? secrecy : "plain"),
+    ...findSecretForms(text, secrecy === "identifier").map(({ start, end }) => ({
+      start,
+      end,
+      word: text.slice(start, end),
+    })),
+  ];
+  const ciphertexts = isByLine && parts.length === 0 ? [] : findCiphertexts(text);
+  if (ciphertexts.length > 0) return parts.filter((secret) => !startsInOne(secret, ciphertexts));
+  if (isByLine || containsMaskToken(text) || isSettingValue(secrecy, text)) return parts;
+  return [{ start: 0, end: text.length, word: withoutScheme(text.trim()) }, ...parts];
 }
 
 /** Whether a secret starts in one of the sorted ranges, or at the quote before it. */

@@ -11,10 +11,20 @@
  * - `login`: as a single value it is a credential, like `REDIS_AUTH`. As a map it groups settings, like `auth`.
  * - `account`: an unknown noun of a login, like `auth.robot`. It may say whose password this is, so a word is hidden.
  * - `related`: a setting about a secret, like `AUTH_PROVIDER`. It is hidden only if it looks like one.
+ * - `identifier`: a digest, a version or a label, in which hexadecimal digits are no sign of a secret.
  * - `reference`: it names another object or an image.
  * - `opaque`: a schema or ciphertext.
  */
-export type Secrecy = "password" | "credential" | "login" | "account" | "related" | "reference" | "opaque" | "plain";
+export type Secrecy =
+  | "password"
+  | "credential"
+  | "login"
+  | "account"
+  | "related"
+  | "identifier"
+  | "reference"
+  | "opaque"
+  | "plain";
 
 const fragmentPattern =
   /pass|pwd|pw(?![a-z\d-])|secret|token|credential|creds|key|cert|salt|auth|licen[cs]e|dsn|private/i;
@@ -92,7 +102,7 @@ function judgeWord(word: string, previous = ""): Secrecy {
 }
 
 const referenceNamePattern =
-  /^(?:apiVersion|kind|name|namespace|image|imagePullSecrets|secretName|existingSecret|tracking-id|topologyKey|matchExpressions)$|(?:Ref|[Tt]olerations)$/;
+  /^(?:apiVersion|kind|name|namespace|image|imagePullSecrets|secretName|existingSecret|tracking-id|topologyKey|caBundle|matchExpressions)$|(?:Ref|[Tt]olerations)$/;
 
 /** `parent` is what the names further up say. */
 export function judgeName(parent: Secrecy, fullName: string): Secrecy {
@@ -101,8 +111,16 @@ export function judgeName(parent: Secrecy, fullName: string): Secrecy {
   if (parent === "opaque" || /^(?:openAPIV3Schema|encryptedData|encryptedItems)$/.test(name)) return "opaque";
   if (referenceNamePattern.test(name) || (parent === "reference" && name === "key")) return "reference";
   if (suggestsSecret(parent) && name === "items") return "reference";
-  if (!suggestsSecret(parent) && !fragmentPattern.test(name)) return parent;
-  return judgeWords(parent, splitWords(name));
+  const secrecy = suggestsSecret(parent) || fragmentPattern.test(name) ? judgeWords(parent, splitWords(name)) : parent;
+  return secrecy === "plain" && namesIdentifier(name) ? "identifier" : secrecy;
+}
+
+const identifierNamePattern =
+  /checksum|digest|hash|sha(?![a-z]{2})|md5|fingerprint|thumbprint|commit|revision|version|image|(?:tag|ref|rev|sum|uid|name|labels|annotations|selector|(?:container|machine|boot)id)$/i;
+
+/** Whether a name says that its value identifies something, as a digest or a commit does. */
+export function namesIdentifier(name: string): boolean {
+  return identifierNamePattern.test(name);
 }
 
 function judgeWords(parent: Secrecy, words: readonly string[]): Secrecy {
@@ -126,7 +144,7 @@ function judgeWords(parent: Secrecy, words: readonly string[]): Secrecy {
 }
 
 export function suggestsSecret(secrecy: Secrecy): boolean {
-  return secrecy !== "plain" && secrecy !== "reference" && secrecy !== "opaque";
+  return secrecy !== "plain" && secrecy !== "identifier" && secrecy !== "reference" && secrecy !== "opaque";
 }
 
 /** Whether a name says that its value is the secret itself, and not a setting of one. */

@@ -69,7 +69,7 @@ export function createObjectQuotes(
         const theirs = { hider: masking.live, value: valueAtPath(stored[0], path, type) };
         function hasOwnText(side: typeof mine, other: typeof mine): boolean {
           const otherTexts = new Set(other.hider.list(other.value, path));
-          return side.hider.listByName(side.value, path).some((text) => !otherTexts.has(text));
+          return side.hider.listSuspected(side.value, path).some((text) => !otherTexts.has(text));
         }
         return hasOwnText(mine, theirs) || hasOwnText(theirs, mine);
       }),

@@ -29,7 +29,7 @@ export function createHiddenComparison({ showsHidden }: MaskingOptions = {}): Hi
       ...collectFormerSecrets(before.object, after.object, [], hashWithProcessKey),
     ];
     const secretsById = new Map(
-      [...newSecrets, ...secrets].map((secret) => [`${secret.isByName} ${secret.text}`, secret]),
+      [...newSecrets, ...secrets].map((secret) => [`${secret.isSuspected} ${secret.text}`, secret]),
     );
     secrets = [...secretsById.values()].slice(0, maxSecrets);
     const { live } = decideMasking({ written: [], live: secrets }, hashWithProcessKey, { showsHidden });

@@ -181,11 +181,15 @@ describe("--show-hidden", () => {
     expect(output).not.toMatch(/\(hidden|•|other-Pw|Add --show-hidden/);
   });
 
+  test("shows what only its form hides", async () => {
+    expect(await printShown("other-Pw-1", `db://app:${password}@db`)).toContain(`db://app:${password}@db`);
+  });
+
   test.each([
     ["a Secret's value", password, password],
     ["a Secret's plain value", "planted", "planted"],
     ["a Secret's plain value in a longer text", "planted", "app/planted"],
-    ["the password in an address", "a", `db://app:${password}@db`],
+    ["a Secret's value in an address", password, `db://app:${password}@db`],
   ])("does not show %s", async (_, secret, theirs) => {
     expect(await printShown(secret, theirs)).not.toContain("planted");
   });

@@ -18,11 +18,11 @@ test.each([
     { password: "*", url: "https://db/?p=*&q=100%" },
   ],
   [{ args: ["--password", "abc", "--level", "abc"] }, { args: ["--password", "*", "--level", "abc"] }],
-  [{ sql: "CREATE USER a PASSWORD 'abc'" }, { sql: "CREATE USER a PASSWORD *" }],
+  [{ sql: "CREATE USER a PASSWORD 'abc'" }, { sql: "CREATE USER a PASSWORD '*'" }],
   [{ pin: { password: 1234 } }, { pin: { password: "*" } }],
   [
     { config: '{"token":"first-Pw-1","password":"second-Pw-2"}', a: "first-Pw-1", b: "x/second-Pw-2/y" },
-    { config: '{"token":*', a: "*", b: "x/*/y" },
+    { config: '{"token":"*","password":"*"}', a: "*", b: "x/*/y" },
   ],
   [
     { password: "first-Pw-1", basic: btoa("first-Pw-1") },

@@ -1,0 +1,97 @@
+/**
+ * Finds the long runs of characters that look generated, as keys and tokens do. Digests, commits, uids, generated names
+ * and the tags of images look so too, and are told apart by their alphabet and by what stands around them.
+ */
+
+import type { Range } from "../manifest/model.ts";
+import { namesIdentifier } from "./secretNames.ts";
+
+/** The letters and digits between two separators of a run, such as one segment of a path. */
+interface Piece extends Range {
+  readonly text: string;
+  readonly looksRandom: boolean;
+}
+
+/** Cloud providers' ids, the parts of a uid and the suffixes of generated names are shorter, and in one case. */
+const minSingleCaseLength = 20;
+const minMixedCaseLength = 16;
+
+/** A random text has a word of this length by chance, so such a word does not end it. */
+const maxChanceWordLength = 4;
+
+/** Letters, digits, and what base64, percent-encoding and password generators put between them. */
+const runPattern = /[\w+/.~%!#$^*-]{16,}={0,2}/g;
+
+const uidPattern = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi;
+
+/** A digest in base64, behind its algorithm: `sha384-…`, the `h1:…` of Go, the id of an ApplySet. */
+const labelledDigestPattern = /\b(?:sha(?:1|256|384|512)[:-]|h1:|applyset-)[\w+/-]{27,128}/gi;
+
+/** `isIdentifier`: the name of the whole text says that it is a digest, a version or the like. */
+export function findRandomRuns(text: string, isIdentifier: boolean): readonly Range[] {
+  const blank = (match: string): string => " ".repeat(match.length);
+  const searchedText = text.replace(uidPattern, blank).replace(labelledDigestPattern, blank);
+  return [...searchedText.matchAll(runPattern)].flatMap(({ 0: run, index: runStart }) => {
+    const pieces = [...run.matchAll(/([A-Za-z\d]+)=*/g)].map(({ 0: padded, 1: piece = "", index }): Piece => {
+      const range = { start: runStart + index, end: runStart + index + padded.length };
+      return { ...range, text: piece, looksRandom: !isWords(piece) && !isKnownId(text, range, isIdentifier) };
+    });
+    return splitAtWords(pieces).flatMap(selectSecretParts);
+  });
+}
+
+/** Groups the random pieces that follow each other. */
+function splitAtWords(pieces: readonly Piece[]): readonly (readonly Piece[])[] {
+  const groups: Piece[][] = [[]];
+  for (const piece of pieces) {
+    if (piece.looksRandom) groups.at(-1)?.push(piece);
+    else if (piece.text.length > maxChanceWordLength) groups.push([]);
+  }
+  return groups;
+}
+
+/** Separators are part of a token in base64. Between pieces of one case, they join the parts of a name. */
+function selectSecretParts(group: readonly Piece[]): readonly Range[] {
+  const isMixedCase = group.some(({ text }) => /[a-z]/.test(text) && /[A-Z]/.test(text));
+  if (!isMixedCase) return group.filter(({ text }) => text.length >= minSingleCaseLength);
+  const length = group.reduce((sum, { text }) => sum + text.length, 0);
+  return length < minMixedCaseLength ? [] : [{ start: group[0]?.start ?? 0, end: group.at(-1)?.end ?? 0 }];
+}
+
+/** Whether a piece is a number, or mostly words: `8080`, `persistentvolumeclaims`, `Http2ProtocolOptions`. */
+function isWords(piece: string): boolean {
+  if (/^(?:\d+|[A-Z]?[a-z]{1,7}|[A-Z]{1,7})$/.test(piece)) return true;
+  const withoutDate = piece.replace(/20\d\d[01]\d[0-3]\d(?:T?\d{4,6}Z?)?/, "");
+  if (/\d{5}/.test(withoutDate)) return false;
+  const segments = withoutDate.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+/g) ?? [];
+  const spokenLength = segments.filter(canBeSpoken).join("").length;
+  // Random letters change their case about every third character, and few of their segments can be spoken.
+  return withoutDate.length >= segments.length * 3.2 && spokenLength >= withoutDate.length * 0.6;
+}
+
+function canBeSpoken(segment: string): boolean {
+  const vowelCount = segment.replace(/[^aeiouy]/gi, "").length;
+  return segment.length >= 3 && vowelCount * 6 >= segment.length && !/[^aeiouy]{6}|q[^ul]|[jvx][jkqxz]/i.test(segment);
+}
+
+/** Whether the piece in this range is a digest, a commit, or part of an image or of a host's name. */
+function isKnownId(text: string, { start, end }: Range, isIdentifier: boolean): boolean {
+  if (end - start < minSingleCaseLength) return false;
+  const piece = text.slice(start, end);
+  const isHex = /^(?:g?[\da-f]+|[\dA-F]+)$/.test(piece);
+  if (!isHex && /[A-Z]/.test(piece)) return false;
+  const before = text.slice(Math.max(0, start - maxContextLength), start);
+  const word = before.slice(before.search(/(?<=^|[\s"'=])[^\s"'=]*$/));
+  const isImageTag = !word.includes("://") && /\/[\w.-]+:[\w.-]*$/.test(word);
+  const isHostLabel =
+    /^(?:\w+:\/\/)?[a-z\d.-]*$/.test(word) &&
+    /^[a-z\d-]*(?:\.[a-z\d-]+){2}/.test(text.slice(end, end + maxContextLength));
+  if (isImageTag || isHostLabel) return true;
+  if (!isHex) return false;
+  const name = /([\w./-]+)["']? ?[:=] ?["']?[\w.+-]*$/.exec(before)?.[1];
+  if (name === undefined ? isIdentifier && !word.includes("://") : namesIdentifier(name)) return true;
+  // As many digits are a token behind a prefix such as `sgp_`, and a signature in a query.
+  return /^g?[\da-f]{40}$/.test(piece) && !/(?:_|[?&]\w+=)$/.test(before);
+}
+
+const maxContextLength = 100;
