@@ -60,14 +60,19 @@ function selectSecretParts(group: readonly Piece[]): readonly Range[] {
 
 /** Whether a piece is a number, or mostly words: `8080`, `persistentvolumeclaims`, `Http2ProtocolOptions`. */
 function isWords(piece: string): boolean {
-  if (/^(?:\d+|[A-Z]?[a-z]{1,7}|[A-Z]{1,7})$/.test(piece)) return true;
-  const withoutDate = piece.replace(/20\d\d[01]\d[0-3]\d(?:T?\d{4,6}Z?)?/, "");
-  if (/\d{5}/.test(withoutDate)) return false;
-  const segments = withoutDate.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+/g) ?? [];
+  const rest = piece.replace(datePattern, "").replace(fillerPattern, "");
+  if (/^(?:\d*|[A-Z]?[a-z]{1,7}|[A-Z]{1,7})$/.test(rest)) return true;
+  if (/\d{5}/.test(rest)) return false;
+  const segments = rest.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+/g) ?? [];
   const spokenLength = segments.filter(canBeSpoken).join("").length;
   // Random letters change their case about every third character, and few of their segments can be spoken.
-  return withoutDate.length >= segments.length * 3.2 && spokenLength >= withoutDate.length * 0.6;
+  return rest.length >= segments.length * 3.2 && spokenLength >= rest.length * 0.6;
 }
+
+const datePattern = /20\d\d[01]\d[0-3]\d(?:T?\d{4,6}Z?)?/;
+
+/** One letter many times, as an example writes `xxxxxxxx` for a token. */
+const fillerPattern = /([a-z])\1{7,}/gi;
 
 function canBeSpoken(segment: string): boolean {
   const vowelCount = segment.replace(/[^aeiouy]/gi, "").length;
