@@ -32,6 +32,8 @@ const maxOutputBytes = 64 * 1024 * 1024;
 const maxMemoryKiB = 3 * 1024 * 1024;
 /** The CPU time limit of kubectl and helm. Unlike wall-clock time, CPU time does not depend on machine load. */
 const maxCpuSeconds = 10;
+/** Helm names the failing template at the start of its error, after its warnings. Go names a crash before its stack. */
+const stderrStartLength = 64 * 1024;
 
 /** Limits the number of concurrent kustomize and Helm processes, counted together. */
 const processSlots = createSemaphore(os.availableParallelism());
@@ -115,6 +117,7 @@ function runWithLimits(
     env,
     maxMs,
     maxBytes: maxOutputBytes,
+    stderrStartLength,
     signal,
     input,
   });
@@ -130,14 +133,34 @@ function addResourceLimits(program: string, args: readonly string[]): [string, r
   return ["/bin/sh", ["-c", `${memoryLimitCommand}ulimit -t ${maxCpuSeconds} && exec "$0" "$@"`, program, ...args]];
 }
 
-/** Describes why a program did not finish; undefined if it did. */
-export function describeProgramFailure(
-  failure: string | undefined,
-  maxMs: number = defaultTimeoutMs,
-): string | undefined {
-  if (failure === undefined) return undefined;
-  if (failure === "ETIMEDOUT") return `did not end within ${maxMs / 1000} s`;
-  return failure === "EFBIG" ? "printed more than 64 MiB" : `did not run to its end (${failure})`;
+export interface UnfinishedRun {
+  /** Worded to follow the program's name. */
+  readonly reason: string;
+  /** Whether one of our own limits stopped the program. The user's real command has none of them. */
+  readonly isAtLimit: boolean;
+}
+
+/** Says why a program did not finish; undefined if it did, with whatever exit code. */
+export function findUnfinishedRun(result: ProgramResult, maxMs: number = defaultTimeoutMs): UnfinishedRun | undefined {
+  const limit = findReachedLimit(result, maxMs);
+  if (limit !== undefined) return { reason: `was stopped at this check's limit of ${limit}`, isAtLimit: true };
+  const { failureCode } = result;
+  return failureCode === undefined
+    ? undefined
+    : { reason: `did not run to its end (${failureCode})`, isAtLimit: false };
+}
+
+/** How Go's runtime ends when it gets no memory for its heap or for a thread. */
+const outOfMemoryPattern =
+  /^(?:fatal error|runtime(?:\/cgo)?): .{0,40}(?:out of memory|cannot allocate|pthread_create failed)/m;
+
+function findReachedLimit({ failureCode, exitCode, stderr }: ProgramResult, maxMs: number): string | undefined {
+  if (failureCode === "ETIMEDOUT") return `${maxMs / 1000} s`;
+  if (failureCode === "EFBIG") return `${maxOutputBytes / 2 ** 20} MiB of output`;
+  if (failureCode === "SIGKILL" || failureCode === "SIGXCPU") return `${maxCpuSeconds} s of CPU`;
+  // A chart's `fail` can print the same words, but Helm then exits with 1.
+  const hasCrashed = process.platform === "linux" && exitCode !== 0 && exitCode !== 1;
+  return hasCrashed && outOfMemoryPattern.test(stderr) ? `${maxMemoryKiB / 2 ** 20} GiB of memory` : undefined;
 }
 
 /**

@@ -14,7 +14,7 @@ import { type ChartValueNode, findEffectiveChartValue, mayBeSetByFlag, toRelease
 
 /** Errors of templates and values that do not depend on Helm's version. */
 const templateErrorPattern =
-  /nil pointer evaluating|can't evaluate field|wrong type for value|parse error (?:at|on)|no template ".{1,200}" associated/;
+  /nil pointer evaluating|can't evaluate field|wrong type for value|parse error (?:at|on)|no template ".{1,200}" associated|has a nested reference name|exceeded maximum template depth/;
 const versionDependentPattern = /function "\w+" not defined|HelmVersion|\bhelm (?:version|v?\d)/i;
 /**
  * Text in values that something replaces before the real Helm sees it: variables, SOPS, vals and argocd-vault-plugin.

@@ -11,6 +11,7 @@ import { LRUCache } from "../../../io/caching/lruCache.ts";
 import {
   type DirectoryEntry,
   decodeText,
+  encodeLikeOriginal,
   findReadRefusal,
   type GitSource,
   getErrorCode,
@@ -102,7 +103,7 @@ export function createChartReader(
 
   async function readContent(file: string): Promise<Buffer> {
     const unsavedText = file.endsWith(".tgz") ? undefined : unsavedTexts.get(file);
-    if (unsavedText !== undefined) return Buffer.from(unsavedText);
+    if (unsavedText !== undefined) return readSemaphore.run(() => encodeAsSaved(file, unsavedText));
     // Count the size before reading, since all files together may not fit into memory.
     countAgainstLimits(file, (await runDiskOperation(file, () => statPath(file))).size);
     return readSemaphore.run(() => runDiskOperation(file, () => readRegularFile(file, maxBytes)));
@@ -176,6 +177,12 @@ export function createChartReader(
       return readChartFile(file);
     },
   };
+}
+
+/** Returns the bytes that the file has, or gets when this text is saved. A text from a pipe has no file. */
+async function encodeAsSaved(file: string, text: string): Promise<Buffer> {
+  const savedBytes = await readRegularFile(file, maxBytes).catch(() => Buffer.alloc(0));
+  return decodeText(savedBytes) === text ? savedBytes : encodeLikeOriginal(savedBytes, text);
 }
 
 /**

@@ -12,10 +12,11 @@ import type { HelmFailure, HelmInputs } from "./model.ts";
 const maxMessageLength = 400;
 const maxErrorTextLength = 4_000;
 
-export function toHelmRenderError({ stderr, notRunReason, shortReason }: HelmFailure, inputs: HelmInputs): RenderError {
+export function toHelmRenderError(failure: HelmFailure, inputs: HelmInputs): RenderError {
+  const { stderr, notRunReason, shortReason, isAtLimit } = failure;
   const location = locateHelmFailure(stderr, inputs);
   if (notRunReason !== undefined)
-    return new RenderError("kubectl", notRunReason, location, { shortMessage: shortReason });
+    return new RenderError(isAtLimit ? "tooLarge" : "kubectl", notRunReason, location, { shortMessage: shortReason });
   const isKubeVersionGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
   const nextStep = isKubeVersionGuessed ? kubeVersionStep : undefined;
   const { message, shortMessage } = explainHelmFailure(stderr, inputs);
@@ -36,9 +37,7 @@ export function explainHelmFailure(
     !stderr.includes("Error: chart requires kubeVersion")
   )
     return { message: `helm fails with the stored values: ${describeFailureWithoutQuoting(stderr)}` };
-  // Drop everything before "Error:", since Helm's warnings can quote values.
-  const start = stderr.search(/^Error: /m);
-  const text = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))
+  const text = shortenError(readErrorText(stderr))
     .replace("Use --debug flag to render out invalid YAML", "")
     .split(/\s+/)
     .map((word) => word.replace(/^.*field-ownership-\w{6}[\\/](?:chart[\\/])?/, ""))
@@ -47,16 +46,28 @@ export function explainHelmFailure(
     .replace(/dependency\d+\.tgz/g, "a dependency")
     .replace(/(?:\.\/)?\bchart\.tgz|\.\/chart\b/g, "the chart")
     .trim();
-  const message = maskErrorOfRelease(
-    text.length > maxErrorTextLength ? text.slice(0, text.lastIndexOf(" ", maxErrorTextLength) + 1) : text,
-    inputs,
-  );
+  const message = maskErrorOfRelease(text, inputs);
   if (message === "") return { message: "helm failed without a message" };
   const excerpt =
     message.length > maxMessageLength
       ? `${message.slice(0, maxMessageLength / 2)} … ${message.slice(-maxMessageLength / 2)}`
       : message;
   return { message: `helm says: ${excerpt}`, shortMessage: "helm fails", quote: excerpt };
+}
+
+/** Drops what stands before the error, since Helm's warnings can quote values. Of a crash, drops Go's stack. */
+function readErrorText(stderr: string): string {
+  const start = stderr.search(/^Error: /m);
+  if (start >= 0) return stderr.slice(start + "Error: ".length);
+  return /^(?:fatal error|panic): .*/m.exec(stderr)?.[0] ?? stderr.trim().split("\n").at(-1) ?? "";
+}
+
+/** Keeps the start, which has the place, and the end, which has the cause. Masking recognizes only whole words. */
+function shortenError(text: string): string {
+  if (text.length <= maxErrorTextLength) return text;
+  const startWords = text.slice(0, maxErrorTextLength / 2).split(/\s/);
+  const endWords = text.slice(-maxErrorTextLength / 2).split(/\s/);
+  return [...startWords.slice(0, -1), "…", ...endWords.slice(1)].join(" ");
 }
 
 /**

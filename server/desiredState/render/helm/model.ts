@@ -87,6 +87,8 @@ export interface HelmFailure {
   readonly notRunReason?: string;
   /** `notRunReason` without its advice, if it has any. */
   readonly shortReason?: string;
+  /** Whether one of our limits stopped Helm. */
+  readonly isAtLimit?: boolean;
 }
 
 export type HelmRunner = (changes: HelmRunChanges) => Promise<HelmResult>;

@@ -120,7 +120,8 @@ function hashHelmInputs({ release, chart, layers, capabilities }: HelmInputs): s
   );
   const hash = createHash("sha256").update(JSON.stringify([settings, valuesWithPositions, capabilities]));
   for (const [name, file] of chart.files) hash.update(name).update(hashChartFile(file));
-  for (const { name, content } of layers) if (!name.startsWith("chart/")) hash.update(`${content}\0`);
+  for (const { name, content, bytes } of layers)
+    if (!name.startsWith("chart/")) hash.update(bytes ?? content).update("\0");
   return hash.digest("base64");
 }
 

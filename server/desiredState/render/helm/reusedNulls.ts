@@ -73,7 +73,8 @@ function removeFromUserValues(
     userLayers: userLayers.map((layer) => {
       if (!paths.some((keys) => findEffectiveChartValue([layer], keys))) return layer;
       const documents = layer.documents().filter(({ value }) => isMap(value));
-      return { ...layer, content: documents.map(({ value }) => printJson(removeAll(value, paths))).join("\n---\n") };
+      const content = documents.map(({ value }) => printJson(removeAll(value, paths))).join("\n---\n");
+      return { ...layer, content, bytes: undefined };
     }),
     flags: flags.flatMap((word) => {
       const assignments = listFlagAssignments([word]);

@@ -7,7 +7,7 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { findTool } from "../../../io/files/public.ts";
 import { packTgzArchive } from "../../../io/remoteSources/public.ts";
 import { withLfLineEnds } from "../lineEnds.ts";
-import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
+import { findUnfinishedRun, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 import { createCapabilityFlags, hideUnservedApiVersions } from "./capabilities.ts";
 import { type Chart, findTemplate } from "./chart.ts";
 import { type ChartFile, getChartFileText, packSubcharts } from "./chartFiles.ts";
@@ -46,8 +46,9 @@ export async function runHelm(
     : run());
   signal?.throwIfAborted();
   if ("unusable" in result) return { stderr: "", notRunReason: result.unusable };
-  if (result.failureCode !== undefined)
-    return { stderr: "", notRunReason: `helm ${describeProgramFailure(result.failureCode, maxMs)}` };
+  const unfinished = findUnfinishedRun(result, maxMs);
+  if (unfinished !== undefined)
+    return { stderr: "", notRunReason: `helm ${unfinished.reason}`, isAtLimit: unfinished.isAtLimit };
   if (result.exitCode !== 0) return { stderr: result.stderr };
   return inputs.release.includeCrds
     ? { output: result.output.toString("utf8") }
@@ -88,8 +89,8 @@ function createHelmInputFiles(inputs: HelmInputs, changes: HelmRunChanges): Read
   }
   const revisionTemplate = createRevisionTemplate(inputs);
   if (revisionTemplate !== undefined) copies.set(`chart/${revisionTemplate.name}`, revisionTemplate.text);
-  for (const { name, content } of inputs.layers)
-    if (name !== stdinLayerName) copies.set(name, values?.get(name) ?? content);
+  for (const { name, content, bytes } of inputs.layers)
+    if (name !== stdinLayerName) copies.set(name, values?.get(name) ?? bytes ?? content);
   if (extraValues !== undefined) copies.set(extraValuesName, extraValues);
   const files = [...packSubcharts(copies)];
   if (!isPassedAsArchive(inputs)) return new Map(files);

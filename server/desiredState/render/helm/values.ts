@@ -22,6 +22,8 @@ export interface ValuesLayer {
   readonly name: string;
   /** The text that is passed to Helm for this layer. */
   readonly content: string;
+  /** The file's own bytes, which Helm gets in place of `content`. It does not read every encoding that we do. */
+  readonly bytes?: Buffer | undefined;
   /** The source file that defines these values, and that file's text. Both are empty for unknown and stored values. */
   readonly file: string;
   readonly text: string;
@@ -90,7 +92,9 @@ export async function readValuesLayers(
         const file =
           chart.files.get(source.inChart) ??
           (await reader.readFile(path.join(chart.location, source.inChart), chart.root));
-        layers.push(createLayer(name, file, chart.scopes[0]?.isReadOnly ? chart.scopes[0] : undefined));
+        const layer = createLayer(name, file, chart.scopes[0]?.isReadOnly ? chart.scopes[0] : undefined);
+        // Flux reads the files that replace the defaults itself.
+        layers.push(release.replacesDefaults ? { ...layer, bytes: undefined } : layer);
       } catch (error) {
         if (!(error instanceof RenderError)) throw error;
         if (source.optional === true && error.refusal.code === "broken") continue;
@@ -123,7 +127,15 @@ function createUnknownLayer(name: string, source: UnknownValues, layers: readonl
 function createLayer(name: string, file: ChartFile, scope?: ChartScope): ValuesLayer {
   const text = getChartFileText(file);
   refuseLockedFile(file.file, text);
-  return { name, content: text, file: file.file, text, scope, documents: () => parseChartYamlFile(file) };
+  return {
+    name,
+    content: text,
+    bytes: file.content,
+    file: file.file,
+    text,
+    scope,
+    documents: () => parseChartYamlFile(file),
+  };
 }
 
 export const listRootValues: (layer: ValuesLayer) => readonly ChartValueNode[] = memoize((layer) =>

@@ -88,7 +88,7 @@ export function createKustomizeBuild(
       const { problem, shortProblem } = "problem" in perFileOutput ? perFileOutput : plainOutput;
       const layerInputs = layers.map((layer) => ({ ...layer, resources: listDocuments(layer.resources) }));
       const maskedError = maskKustomizeError(problem, plainOutput.isToolUnavailable ? [] : layerInputs);
-      const code = plainOutput.isToolUnavailable ? "kubectl" : "failed";
+      const code = plainOutput.isAtLimit ? "tooLarge" : plainOutput.isToolUnavailable ? "kubectl" : "failed";
       const message = restoreFileNames(maskedError, layers, repositoryRoot);
       const { refusal } = new RenderError(code, message, root.file, { shortMessage: shortProblem });
       return throwRenderError({ ...refusal, ...explainCertainFailure(maskedError, layers) });

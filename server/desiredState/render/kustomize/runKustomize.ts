@@ -4,7 +4,7 @@ import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValue
 import { findTool, type ToolName, type ToolSearchOptions, toolPathEnvVariables } from "../../../io/files/public.ts";
 import {
   describeLastStderrLine,
-  describeProgramFailure,
+  findUnfinishedRun,
   type IsolationOptions,
   runIsolated,
   withPrivateFolder,
@@ -26,6 +26,7 @@ export type KustomizeOutput =
       readonly shortProblem?: string;
       readonly stderr?: string;
       readonly isToolUnavailable: boolean;
+      readonly isAtLimit?: boolean;
     };
 
 export async function runKustomize(copy: KustomizeFiles, options: KustomizeRunOptions): Promise<KustomizeOutput> {
@@ -56,14 +57,18 @@ async function runFirstWorkingTool(
       continue;
     }
     const args = [name === "kubectl" ? "kustomize" : "build", layerFolder];
-    const { output, stderr, exitCode, failureCode } = await runIsolated(tool, args, folder, options);
+    const result = await runIsolated(tool, args, folder, options);
+    const { output, stderr, exitCode, failureCode } = result;
     if (exitCode === 0 && failureCode === undefined) {
       const { documents, error } = readDocumentsAsKubectl(output.toString("utf8"));
       return { objects: documents, isComplete: error === undefined };
     }
+    const unfinished = findUnfinishedRun(result, maxMs);
+    if (unfinished?.isAtLimit)
+      return { problem: `${name} ${unfinished.reason}`, isToolUnavailable: true, isAtLimit: true };
     const rootCause = findRootCause(stderr);
     lastFailure = {
-      problem: `${name} ${describeProgramFailure(failureCode, maxMs) ?? describeLastStderrLine(rootCause)}`,
+      problem: `${name} ${unfinished?.reason ?? describeLastStderrLine(rootCause)}`,
       ...(failureCode === undefined && rootCause.trim() !== "" && { shortProblem: `${name} fails` }),
       stderr,
       isToolUnavailable: failureCode !== undefined,

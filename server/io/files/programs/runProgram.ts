@@ -18,12 +18,14 @@ export interface ProgramOptions {
    * terminal and gets Ctrl-C. With `input` it also reads this process's stdin.
    */
   readonly terminal?: "input" | "session" | undefined;
+  /** How many characters of the start of stderr are kept besides its end. */
+  readonly stderrStartLength?: number;
   readonly onStderr?: (chunk: string) => void;
 }
 
 export interface ProgramResult {
   readonly output: Buffer;
-  /** The last 4,000 characters of stderr. */
+  /** The last 4,000 characters of stderr, after the start that was asked for. " … " stands for what is left out. */
   readonly stderr: string;
   readonly exitCode: number | null;
   /**
@@ -35,6 +37,7 @@ export interface ProgramResult {
 
 /** How long to wait for the pipes after the exit. A descendant, such as a browser for a sign-in, may keep them open. */
 const pipeDrainMs = 1_000;
+const stderrEndLength = 4_000;
 
 export async function runProgram(
   program: string,
@@ -64,12 +67,14 @@ export function createFailedStartResult(failure: string): ProgramResult {
 
 function superviseProcess(
   child: ChildProcess,
-  { input, maxMs, maxBytes, signal, terminal, onStderr }: ProgramOptions,
+  { input, maxMs, maxBytes, signal, terminal, stderrStartLength = 0, onStderr }: ProgramOptions,
 ): Promise<ProgramResult> {
   return new Promise((resolve) => {
     const stdoutChunks: Buffer[] = [];
     let stdoutBytes = 0;
-    let stderr = "";
+    let stderrStart = "";
+    let stderrEnd = "";
+    let isStderrCut = false;
     let failure: string | undefined;
     const stop = (reason: string): void => {
       failure ??= reason;
@@ -86,7 +91,7 @@ function superviseProcess(
       for (const stream of child.stdio) stream?.destroy();
       resolve({
         output: Buffer.concat(stdoutChunks),
-        stderr,
+        stderr: stderrStart + (isStderrCut && stderrStart !== "" ? " … " : "") + stderrEnd,
         exitCode: child.exitCode,
         failureCode: failure ?? child.signalCode ?? undefined,
       });
@@ -107,7 +112,11 @@ function superviseProcess(
       else stdoutChunks.push(chunk);
     });
     child.stderr?.setEncoding("utf8").on("data", (chunk: string) => {
-      stderr = (stderr + chunk).slice(-4_000);
+      const room = stderrStartLength - stderrStart.length;
+      stderrStart += chunk.slice(0, room);
+      const end = stderrEnd + chunk.slice(room);
+      isStderrCut ||= end.length > stderrEndLength;
+      stderrEnd = end.slice(-stderrEndLength);
       onStderr?.(chunk);
     });
     // The program may exit without reading its input.

@@ -274,9 +274,13 @@ test.each([
     undefined,
     "kubectl: neither kubectl nor kustomize was found in PATH: install one, or name it in KUBECTL_OWNERSHIP_KUBECTL or the setting fieldOwnership.tools.kubectl",
   ],
-  ["hangs", "exec /bin/sleep 1000", "kubectl: kubectl did not end within 0.5 s"],
+  ["hangs", "exec /bin/sleep 1000", "tooLarge: kubectl was stopped at this check's limit of 0.5 s"],
   ["reports an error", "echo 'error: no such patch' >&2; exit 1", "failed: kubectl says: no such patch"],
-  ["prints endlessly", "exec /bin/cat /dev/zero", "kubectl: kubectl printed more than 64 MiB"],
+  [
+    "prints endlessly",
+    "exec /bin/cat /dev/zero",
+    "tooLarge: kubectl was stopped at this check's limit of 64 MiB of output",
+  ],
 ])("the render is refused with a reason if kubectl %s", async (_, script, message) => {
   const env = script === undefined ? { PATH: "" } : programIn(script);
   const maxMs = script?.includes("sleep") === true ? 500 : 600_000;
