@@ -95,7 +95,7 @@ function listScalarTexts(value: Value): readonly string[] {
   return listScalars(value).flatMap((scalar) => (typeof scalar === "boolean" ? [] : String(scalar)));
 }
 
-function listNestedMapKeys(value: Value): readonly string[] {
+export function listNestedMapKeys(value: Value): readonly string[] {
   if (isMap(value)) return [...value].flatMap(([key, child]) => [key, ...listNestedMapKeys(child)]);
   return isList(value) ? value.flatMap(listNestedMapKeys) : [];
 }

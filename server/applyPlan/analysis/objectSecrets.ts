@@ -1,6 +1,7 @@
 /** Collects what `applyPlan/masking` needs to know of an object once its snapshot is gone. */
 
 import { isMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
+import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import {
   collectFormerSecrets,
   collectSecrets,
@@ -29,7 +30,7 @@ export function collectObjectSecrets(snapshot: Snapshot, keepsVersions: boolean)
     getReleasedManifest(snapshot),
     formerHook,
   ].filter((value) => value !== undefined);
-  const { chartSecrets = [], hasStoredValues } = renderFacts;
+  const { chartSecrets = [], hasStoredValues, keptFields = [] } = renderFacts;
   const releasedSecrets = markAsStored([
     ...collectSecretsOnce(getReleasedManifest(snapshot)),
     ...((release !== undefined && "secrets" in release && release.secrets) || []),
@@ -43,7 +44,7 @@ export function collectObjectSecrets(snapshot: Snapshot, keepsVersions: boolean)
   ];
   return {
     written: [
-      ...collectSecretsOnce(written),
+      ...collectSecretsOnce(keptFields.reduce((rest: Value, keys) => withValueAtKeyPath(rest, keys, null), written)),
       ...chartSecrets,
       // A simulated cluster holds only what Git has, and a chart that gets the stored values knows them.
       ...(isSimulated(live) ? liveSecrets : hasStoredValues ? releasedSecrets : []),

@@ -152,20 +152,21 @@ function collectRenderFacts(
   rendering: RenderedUnit["rendering"],
   release: RenderedUnit["release"],
 ): Readonly<Record<string, RenderFacts>> {
-  const { objects, errors, privateInputs, chartSecrets, storedValues, crds = [] } = rendering;
+  const { objects, errors, privateInputs, chartSecrets, hasStoredCredentials, crds = [] } = rendering;
   // Search the text instead of parsing it: the CRDs of large charts take seconds to parse.
   const crdKindsAndGroups = new Set(
     crds.flatMap((text) => [...text.matchAll(/[ {,]"?(?:kind|group)"?: ?["']?([\w.-]+)/g)].map(([, name]) => name)),
   );
   const answersLookups = release !== undefined && release.operation !== "template";
   const entries = objects.flatMap((object, index) => {
-    const { value, sources, unknownInputs, unsetVariables } = object;
+    const { value, sources, unknownInputs, unsetVariables, keptFields } = object;
     const { lookedUpFields } = restoreOwnValues(object);
     const facts: RenderFacts = {
       ...(unknownInputs && { unknownInputs }),
       ...(privateInputs && { privateInputs }),
       ...(chartSecrets && { chartSecrets }),
-      ...(storedValues === "read" && { hasStoredValues: true }),
+      ...(hasStoredCredentials && { hasStoredValues: true }),
+      ...(keptFields && { keptFields }),
       ...(unsetVariables && { unsetVariables }),
       ...(answersLookups && !sources.get("")?.isDeclaration && { mayUseLookup: true }),
       ...(lookedUpFields.length > 0 && { lookedUpFields }),

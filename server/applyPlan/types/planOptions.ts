@@ -55,8 +55,8 @@ export interface PlanOptions {
 interface ReleaseAccess {
   /** `all` adds the releases that the objects of plain manifests and overlays belong to. */
   readonly scope: "rendered" | "all";
-  /** Whether a chart gets the stored values that Helm would reuse. Otherwise they count as unknown. */
-  readonly rendersValues: boolean;
+  /** Whether a chart gets the credentials among the stored values that Helm would reuse. Otherwise it gets stand-ins. */
+  readonly passesCredentials: boolean;
   /** Called for each release that could not be read. */
   readonly onProblem?: (problem: string) => void;
 }

@@ -194,7 +194,7 @@ export const applyMethodFlags: FlagGroup<
       { name: "released", value: "FILE", description: "the manifest of the last Helm release (helm get manifest)" },
       {
         name: "read-release",
-        description: "render with the release's stored values, even in CI; set it to false to read no release",
+        description: "give the chart the release's stored credentials too; set it to false to read no release",
       },
       { name: "take-ownership", description: "the Helm upgrade uses --take-ownership" },
       { name: "create-namespace", description: "the Helm upgrade uses --create-namespace" },

@@ -1,4 +1,4 @@
-/** Decides which Helm releases a command reads, and whether a chart may get their stored values. */
+/** Decides which Helm releases a command reads, and whether a chart may get their stored credentials. */
 
 import path from "node:path";
 import { isAddress } from "../../../shared/util/address.ts";
@@ -8,36 +8,24 @@ import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
-import { isPersonPresent, isPipeline } from "../terminal/person.ts";
-
-interface ReleaseOptions extends Pick<CheckOptions, "readRelease" | "released" | "base" | "output"> {
-  readonly markdownFile?: string | undefined;
-}
-
-/** The formats that a person sends to `less` or `jq`. The others are made for a pull request. */
-const formatsOfPersons: readonly CheckOptions["output"][] = ["plan", "text", "json"];
 
 /**
- * Stored values may hold passwords, and a template or a values file can print them in any encoding. A pipeline may check
- * a stranger's files, so there the values reach the workspace's files only on request.
+ * A template or a values file can print a password in any encoding, and the workspace's files may be a stranger's. So
+ * they get the stored credentials only on request.
  */
 export function decideReleaseAccess(
-  { readRelease, released, base, output, markdownFile }: ReleaseOptions,
-  environment: Pick<CliEnvironment, "ask" | "cwd" | "variables" | "isStdinTerminal" | "stderrTerminal">,
+  { readRelease, released, base }: Pick<CheckOptions, "readRelease" | "released" | "base">,
+  { cwd, variables }: Pick<CliEnvironment, "cwd" | "variables">,
   namedUnit: ApplyUnit | undefined,
   onProblem: (problem: string) => void,
 ): PlanOptions["readReleases"] {
   // The releases of `--base` are simulated from the repository, and hold nothing from a cluster.
-  if (base !== undefined) return { scope: "all", rendersValues: true };
-  if (readRelease === true) return { scope: "all", rendersValues: true, onProblem };
+  if (base !== undefined) return { scope: "all", passesCredentials: true };
+  if (readRelease === true) return { scope: "all", passesCredentials: true, onProblem };
   if (readRelease === false || released !== undefined) return undefined;
-  const { ask, cwd, variables } = environment;
-  // A job's container may have a terminal and no `CI`, and redirect a report that is then published.
-  const isForPerson = formatsOfPersons.includes(output) && markdownFile === undefined;
-  const isOnTerminal = ask === undefined ? isForPerson && isPersonPresent(environment) : !isPipeline(environment);
   const isIndependent =
     isIndependentOfWorkspace(namedUnit) && !mayPlantDownloads(cwd, { ...process.env, ...variables });
-  return { scope: "rendered", rendersValues: isOnTerminal || isIndependent };
+  return { scope: "rendered", passesCredentials: isIndependent };
 }
 
 function isIndependentOfWorkspace(unit: ApplyUnit | undefined): boolean {

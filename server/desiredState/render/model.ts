@@ -36,6 +36,8 @@ export interface Rendering {
   readonly passedValues?: Pick<PrivateInput, "name" | "isCopiedBy">;
   /** The tokens of a chart's values whose name suggests a secret. */
   readonly chartSecrets?: Secrets;
+  /** Set if a chart got the real credentials among its stored values. */
+  readonly hasStoredCredentials?: true;
   /** For a trial: the flags that the real upgrade needs to render the same. */
   readonly neededFlags?: NeededFlags;
   /** For a chart: how many keys its templates print twice in one map. Helm keeps the last. */
@@ -245,6 +247,8 @@ export interface RenderedObject {
   readonly sources: ReadonlyMap<string, FieldSource>;
   /** The inputs that are unknown offline, each with the fields that the real apply may therefore render differently. */
   readonly unknownInputs?: readonly UnknownTemplateInput[];
+  /** The fields that were rendered from stand-ins, and have the values of the last release in their place. */
+  readonly keptFields?: readonly KeyPath[];
   /** A keyed digest of the namespace and name, if one of them is masked, so that a rename is still seen. */
   readonly hiddenIdentity?: string;
   /**

@@ -63,6 +63,9 @@ export interface RenderContext {
 export interface LastReleaseRead {
   /** Undefined if reading the release was not allowed. */
   readonly answer: StoredReleaseResult | undefined;
-  /** Whether the chart may get the stored values. Their keys may be named in any case. */
-  readonly mayRenderValues: boolean;
+  /**
+   * Whether the chart gets the real credentials among the stored values. Otherwise it gets stand-ins, and `onRequest`
+   * says that `--read-release` would change that.
+   */
+  readonly credentials: "real" | "onRequest" | "withheld";
 }

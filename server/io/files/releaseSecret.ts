@@ -3,7 +3,7 @@
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { asMap, stringAt, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import { asMap, listAt, stringAt, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { collectChartSecrets } from "../../../shared/masking/chartSecrets.ts";
 import type { Secrets } from "../../../shared/masking/hiddenValues.ts";
 import type { ReleaseRun } from "../../../shared/ownership/model/origin.ts";
@@ -21,7 +21,14 @@ export interface StoredRelease {
   /** The newest revision, if that is a later one. It gives the next upgrade its method and its number. */
   readonly laterRevision?: { readonly number: number; readonly isServerSide: boolean };
   /** The release's Helm values, which may contain secrets. Present only if the query set `withValues`. */
-  readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
+  readonly values?: {
+    readonly supplied: ValueMap;
+    readonly chartDefaults: ValueMap;
+    /** What the hooks made of them, which `manifest` lacks. */
+    readonly hookManifests?: readonly string[];
+    /** The texts of the chart's own templates. Helm stores none of a subchart. */
+    readonly templates?: readonly string[];
+  };
   /** Present if `values` are, and as private as they. */
   readonly chart?: StoredChart;
   /** When the revision was deployed, in milliseconds since the epoch. Present only with `values`. */
@@ -104,6 +111,10 @@ export async function decodeReleaseSecret(
       values: {
         supplied: asMap(valueAt(release, "config")),
         chartDefaults: asMap(valueAt(release, "chart", "values")),
+        hookManifests: listAt(release, "hooks").flatMap((hook) => stringAt(hook, "manifest") ?? []),
+        templates: listAt(release, "chart", "templates").map((template) =>
+          Buffer.from(stringAt(template, "data") ?? "", "base64").toString(),
+        ),
       },
     }),
   };

@@ -21,7 +21,7 @@ export function findReleaseAccess(
   reader: LastReleaseReader,
   { readReleases }: PlanOptions,
 ): PlanOptions["readReleases"] {
-  return readReleases ?? (reader.readsReleases ? { scope: "rendered", rendersValues: true } : undefined);
+  return readReleases ?? (reader.readsReleases ? { scope: "rendered", passesCredentials: false } : undefined);
 }
 
 export function createHelmReleaseReader(
@@ -40,7 +40,10 @@ export function createHelmReleaseReader(
   const readLastRelease: NonNullable<RenderContext["readLastRelease"]> = async (release) => {
     const result = await readOnce(release);
     if (result === undefined) return undefined;
-    return { answer: result.answer, mayRenderValues: result.isSaved || readReleases?.rendersValues === true };
+    const { answer, isSaved } = result;
+    if (readReleases?.passesCredentials) return { answer, credentials: "real" };
+    // Only the command line has the flag, and only for a cluster.
+    return { answer, credentials: options.readReleases === undefined || isSaved ? "withheld" : "onRequest" };
   };
 
   async function load(session: PlanningSession, ...request: Parameters<PlanningSession["readRelease"]>): Promise<void> {

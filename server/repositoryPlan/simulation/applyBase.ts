@@ -65,7 +65,7 @@ export async function applyUnit(
   // values might prevent the failure.
   const readLastRelease = async (): Promise<LastReleaseRead> => ({
     answer: { manifest: "", values: noValues },
-    mayRenderValues: true,
+    credentials: "real",
   });
   const planner = withSimulatedCluster(base, selection, emptyClusterView);
   const { plan, childUnits } = await planSelectedUnit(

@@ -15,8 +15,10 @@ export interface RenderFacts {
   readonly privateInputs?: readonly PrivateInput[];
   /** The tokens of the chart's values whose name suggests a secret. */
   readonly chartSecrets?: Secrets;
-  /** Set if the chart was rendered with the stored values of its last release. */
+  /** Set if the chart was rendered with the stored values of its last release, credentials included. */
   readonly hasStoredValues?: true;
+  /** The fields that were rendered from stand-ins, and have the values of the last release. Those are the cluster's. */
+  readonly keptFields?: readonly (readonly (string | number)[])[];
   /** Why the deployer rejects the whole apply unit. Set on only one of the unit's objects. */
   readonly rejections?: readonly DeployerRejection[];
   /** What a Helm upgrade does with the object's CRD, if the CRD is in the chart's `crds/` folder. */
@@ -40,6 +42,9 @@ export const randomInputName = "a random value";
 
 /** The `UnknownTemplateInput.name` of the stored values that an upgrade reuses, and that the chart did not get. */
 export const storedValuesInputName = "values from the last release";
+
+/** The `UnknownTemplateInput.name` of the stored values that the chart got as stand-ins, or that may not be shown. */
+export const storedCredentialInputName = "a stored value that may be secret";
 
 /** The `UnknownTemplateInput.name` of the values for which a chart's `lookup` gets stand-ins. */
 export const secretValueInputName = "the value of a Secret that the chart looks up";

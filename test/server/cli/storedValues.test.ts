@@ -143,22 +143,15 @@ test("a values file with only {} leaves the stored values in force, and the null
   expect((await check(line, { files: { "empty.yaml": "null\n" } })).said).toContain("no findings");
 });
 
-test("on a terminal, the chart gets the stored values without a question", async () => {
-  const { code, said } = await check("check", { ask: refuseQuestion });
-  expect(said).toContain("[apply-conflict]");
-  expect(code).toBe(1);
-});
-
 test.each([
+  ["on a terminal", { ask: refuseQuestion }],
   ["without a terminal", {}],
   ["on the terminal of a pipeline", { ask: refuseQuestion, variables: { CI: "true" } }],
-])("%s, a chart of the workspace does not get the stored values", async (_, situation) => {
-  const { code, said, queries } = await check("check", situation);
+])("%s, the chart gets the stored settings without a question", async (_, situation) => {
+  const { code, said, queries } = await check("check -o json", situation);
   expect(queries).toHaveLength(1);
-  expect(said).toContain(unknownValues);
-  expect(said).toContain("Add --read-release");
-  expect(said).not.toMatch(/large|no findings/);
-  expect(code).toBe(0);
+  expect(JSON.parse(said.slice(said.indexOf("{"))).findings).toMatchObject([{ code: "apply-conflict" }]);
+  expect(code).toBe(1);
 });
 
 test("a release without stored values is checked whole in a pipeline", async () => {

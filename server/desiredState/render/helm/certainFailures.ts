@@ -1,7 +1,7 @@
 /** Decides whether the real Helm fails as our isolated run did, and finds the value that makes a chart refuse. */
 
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
-import { kubePatchInputName } from "../../../../shared/ownership/model/renderFacts.ts";
+import { kubePatchInputName, storedCredentialInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import { locateKey } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";
@@ -44,6 +44,15 @@ export function judgeHelmFailure(
       code: "helm",
       message: unansweredLookupMessage,
       nextStep: "Compare with helm upgrade --dry-run=server",
+    };
+  const inspections = unknownInputs.filter(({ name }) => name === storedCredentialInputName);
+  if (inspections.some(({ bodies }) => isLineTainted(failingLine, bodies)))
+    return {
+      ...problem,
+      code: "helm",
+      message: `the chart cannot be rendered with a stand-in for ${storedCredentialInputName}`,
+      shortMessage: "the chart needs a stored credential",
+      nextStep: inputs.withheld?.nextStep ?? "Compare with helm upgrade --dry-run=server",
     };
   if (error !== relaxedError || versionDependentPattern.test(error)) return problem;
   const quotedError = explainHelmFailure(failure.stderr, inputs).quote ?? problem.message;

@@ -2,15 +2,19 @@
 
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { collectChartSecrets, withoutReferences } from "../../../../shared/masking/chartSecrets.ts";
 import type { Secrets } from "../../../../shared/masking/hiddenValues.ts";
+import { hasSecretKind } from "../../../../shared/masking/maskSecret.ts";
+import { maskText } from "../../../../shared/masking/tokens.ts";
+import { encodeBase64 } from "../../../../shared/util/encoding.ts";
 import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import type { RenderedObject } from "../model.ts";
 import type { HelmInputs } from "./model.ts";
 import { type FlagAssignment, listFlagAssignments, readAssignmentKey } from "./valueFlags.ts";
 
 export function findChartSecrets(
-  { release, layers }: Pick<HelmInputs, "release" | "layers">,
+  { release, layers, withheld }: Pick<HelmInputs, "release" | "layers" | "withheld">,
   objects: readonly RenderedObject[],
 ): Secrets {
   // The defaults of a fetched or packed chart are public.
@@ -19,12 +23,22 @@ export function findChartSecrets(
     ...ownLayers.flatMap((layer) => layer.documents().map(({ value }) => value)),
     ...listFlagAssignments(release.flags).map(toValues),
   ];
-  const secrets = collectChartSecrets(values, hashWithProcessKey);
+  const secrets = [...collectChartSecrets(values, hashWithProcessKey), ...findKeptCredentials(objects, withheld)];
   return withoutReferences(
     secrets,
     objects.map(({ value }) => value),
     hashWithProcessKey,
   );
+}
+
+/** Finds the stored credentials that objects other than Secrets keep from the last release. */
+function findKeptCredentials(objects: readonly RenderedObject[], withheld: HelmInputs["withheld"]): Secrets {
+  const keptTexts = objects.flatMap(({ value, keptFields = [] }) =>
+    hasSecretKind(value) ? [] : keptFields.map((keys) => String(valueAtKeyPath(value, keys))),
+  );
+  return [...(withheld?.realTexts.values() ?? [])]
+    .filter((credential) => keptTexts.some((text) => text.includes(credential) || text === encodeBase64(credential)))
+    .map((credential) => ({ text: maskText(credential, hashWithProcessKey), isByName: false }));
 }
 
 /** Helm refuses a flag with more levels of keys. */

@@ -32,11 +32,15 @@ export function explainHelmFailure(
   if (missingSubcharts !== undefined)
     return { message: `charts/ lacks ${missingSubcharts}, and nothing is fetched: run "helm dependency build" first` };
   if (stderr.includes("unknown flag: --skip-schema-validation")) return { message: "this needs Helm 3.16 or newer" };
-  if (
-    layers.some(({ storedRelease }) => storedRelease !== undefined) &&
-    !stderr.includes("Error: chart requires kubeVersion")
-  )
-    return { message: `helm fails with the stored values: ${describeFailureWithoutQuoting(stderr)}` };
+  const [, missingValueKey] = /at <\$?\.Values\.([.\w]{1,200})>:\s{1,20}nil pointer/.exec(stderr) ?? [];
+  // With `--reuse-values`, the usual cause is a value that only the new chart version defines.
+  if (missingValueKey !== undefined && layers.some(({ storedRelease }) => storedRelease !== undefined))
+    return { message: `helm fails with the stored values: they lack ${missingValueKey}` };
+  if (layers.some(({ hasCredentials }) => hasCredentials) && !stderr.includes("Error: chart requires kubeVersion"))
+    return {
+      message:
+        "helm fails with the stored values: its message may quote them, so see it with helm upgrade --dry-run=server",
+    };
   const text = shortenError(readErrorText(stderr))
     .replace("Use --debug flag to render out invalid YAML", "")
     .split(/\s+/)
@@ -68,17 +72,6 @@ function shortenError(text: string): string {
   const startWords = text.slice(0, maxErrorTextLength / 2).split(/\s/);
   const endWords = text.slice(-maxErrorTextLength / 2).split(/\s/);
   return [...startWords.slice(0, -1), "…", ...endWords.slice(1)].join(" ");
-}
-
-/**
- * Describes a failure without quoting Helm's message, which may contain stored values. With `--reuse-values`, the usual
- * cause is a value that only the new chart version defines.
- */
-function describeFailureWithoutQuoting(stderr: string): string {
-  const [, missingValueKey] = /at <\$?\.Values\.([.\w]{1,200})>:\s{1,20}nil pointer/.exec(stderr) ?? [];
-  return missingValueKey === undefined
-    ? "its message may quote them, so see it with helm upgrade --dry-run=server"
-    : `they lack ${missingValueKey}`;
 }
 
 /**

@@ -20,11 +20,10 @@ export async function readInstalledChart(
   declaredAt: DeclarationLocation,
   readLastRelease: RenderContext["readLastRelease"],
 ): Promise<InstalledChart> {
-  const { answer, mayRenderValues } = (await readLastRelease?.(release)) ?? {};
+  const { answer } = (await readLastRelease?.(release)) ?? {};
   if (answer !== undefined && "problem" in answer)
     throw new RenderError("remote", answer.problem, declaredAt, { nextStep: "Name the chart's repository" });
-  // A private chart's defaults are as secret as the stored values.
-  const chart = mayRenderValues ? answer?.chart : undefined;
+  const chart = answer?.chart;
   if (chart === undefined)
     throw new RenderError("remote", `its chart is in release ${release.name}, which was not read`, declaredAt, {
       nextStep: { text: "Pass --read-release, or name the chart's repository", flag: "read-release" },

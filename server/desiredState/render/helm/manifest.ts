@@ -45,6 +45,7 @@ import {
 } from "./unknownInputs.ts";
 import { findUnterminatedTexts } from "./unterminatedTexts.ts";
 import { isValuesSchemaFailure, isValuesSchemaFile, parseValuesSchemaViolations } from "./valuesSchema.ts";
+import { confirmUnchangedFields, hasStandInAt } from "./withheldValues.ts";
 import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
 export interface ReleaseManifest extends RenderedOutput {
@@ -106,9 +107,10 @@ export async function renderManifest(
       }),
       objectsPromise,
     ]);
-  const markedObjects = markUnknownFields(objects, probe, inputs).map((object, index) =>
-    markStandInFields(object, standInFields?.[index]?.unexplained ?? []),
-  );
+  const markedObjects = markUnknownFields(objects, probe, inputs).map((object, index) => {
+    const fields = standInFields?.[index];
+    return fields ? confirmUnchangedFields(markStandInFields(object, fields, inputs), inputs) : object;
+  });
   const probedObjects = maskSecretStoredValues(markedObjects, inputs.layers);
   const unterminatedTexts = findUnterminatedTexts(objects);
   const { declaredAt } = inputs.chart;
@@ -263,6 +265,7 @@ async function renderOutput(
   if ("stderr" in result && validatesSchema && isValuesSchemaFailure(result.stderr)) {
     errors = parseValuesSchemaViolations(result.stderr, inputs);
     if (errors.length === 0) notes.push("values.schema.json was not checked: Helm cannot use it offline");
+    errors = errors.filter(({ keys }) => !hasStandInAt(keys, inputs));
     const unvalidatedResult = await run({ edits });
     const [firstError] = errors;
     if ("stderr" in unvalidatedResult && firstError !== undefined) {

@@ -2,7 +2,8 @@
 
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
-import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
+import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
+import type { HelmCapabilities, StoredRelease } from "../../../io/cluster/ports.ts";
 import type { Chart } from "./chart.ts";
 import type { ChartFiles } from "./chartFiles.ts";
 import type { Release } from "./release.ts";
@@ -19,6 +20,17 @@ export interface HelmInputs {
   readonly layers: readonly ValuesLayer[];
   readonly capabilities: HelmCapabilities;
   readonly lookups?: AnsweredLookups | undefined;
+  /** Set if `layers` have stand-ins for stored credentials. */
+  readonly withheld?: WithheldValues | undefined;
+}
+
+export interface WithheldValues {
+  /** The real text of each stand-in. */
+  readonly realTexts: ReadonlyMap<string, string>;
+  /** Where the chart gets a stand-in. A list's items have `wildcardKey`. */
+  readonly keyPaths: readonly (readonly string[])[];
+  readonly lastRelease: StoredRelease;
+  readonly nextStep: NextStep | undefined;
 }
 
 /** The arguments of `lookup`. An empty name asks for a list. */

@@ -27,7 +27,7 @@ import { type HelmObject, matchObjectsAcrossRuns, parseHelmOutput, readRestOfFie
 
 export type ObjectWithUnknownInputs = Pick<
   RenderedObject,
-  "value" | "unknownInputs" | "unterminatedText" | "rereadScalars" | "overriddenValues"
+  "value" | "unknownInputs" | "unterminatedText" | "rereadScalars" | "overriddenValues" | "keptFields"
 > &
   Pick<HelmObject, "template">;
 
@@ -63,8 +63,7 @@ export async function runHelmWithMarkers(
   mayBeRandom: boolean,
 ): Promise<MarkerRunResult> {
   const taintedInputs = await dropUnreachedLookup(inputs, candidateInputs, run);
-  const hasRandomValues = usesRandomValues(inputs);
-  const isRandom = hasRandomValues && mayBeRandom;
+  const hasRandomValues = mayBeRandom && usesRandomValues(inputs);
   const createMarkers = (isRendered: (template: string) => boolean): TemplateEdits => [
     ...taintedInputs.flatMap(({ bodies, variation }, index) => {
       const renderedBodies = bodies.filter(({ name, isTopLevel }) => !isTopLevel || isRendered(name));
@@ -85,14 +84,15 @@ export async function runHelmWithMarkers(
     return "output" in result ? result.output : undefined;
   };
 
-  const earlyEdits = isRandom || createMarkers(() => false).length > 0 ? createMarkers(isManifestTemplate) : undefined;
+  const earlyEdits =
+    hasRandomValues || createMarkers(() => false).length > 0 ? createMarkers(isManifestTemplate) : undefined;
   const earlyOutput = earlyEdits && (await runWith(earlyEdits));
   if (earlyOutput !== undefined) return { taintedInputs, hasRandomValues, output: earlyOutput, areMarkersUsable: true };
 
   const renderedTemplates = new Set((await objects).map(({ template }) => findTemplate(inputs.chart, template)?.name));
   const edits = createMarkers((template) => renderedTemplates.has(template));
   const markedOutput = edits.length > 0 && edits.length !== earlyEdits?.length ? await runWith(edits) : undefined;
-  const output = markedOutput ?? (isRandom ? await runWith([]) : undefined);
+  const output = markedOutput ?? (hasRandomValues ? await runWith([]) : undefined);
   return {
     taintedInputs,
     hasRandomValues,
@@ -173,14 +173,14 @@ export function markUnknownFields(
         const { kind, nextStep } = taintedInputs[inputIndex] ?? {};
         return {
           ...input,
-          ...(kind === "values" && nextStep !== undefined && { nextStep }),
+          ...((kind === "values" || kind === "inspection") && nextStep !== undefined && { nextStep }),
           ...(helm?.kind === "mismatch" && input.name === helm.input.name && helm.input),
           ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && {
             fields: [""],
             incomplete: [],
           }),
           ...(input.fields.includes("/kind") && kind === "lookup" && { decidesExistence: true }),
-          ...((kind === "lookup" || kind === "time") && { isVolatile: true }),
+          ...((kind === "lookup" || kind === "time" || kind === "inspection") && { isVolatile: true }),
         };
       })
       .filter(({ fields, incomplete }) => fields.length + incomplete.length > 0);

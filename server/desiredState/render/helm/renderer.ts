@@ -120,7 +120,12 @@ export function createChartRenderer(): ChartRenderer {
     const notes = [...chart.notes, ...manifest.notes];
     const metadata = readChartMetadata(chart.files, "");
     return {
-      objects: readLookup ? await resolveChecksums(objects, manifest.checksumsPerObject, inputs, readLookup) : objects,
+      objects: await resolveChecksums(
+        objects,
+        manifest.checksumsPerObject,
+        inputs,
+        readLookup ?? (async () => undefined),
+      ),
       renderDraft: (values, wantedKind) => runDraft({ inputs, manifest }, run, values, wantedKind),
       ...(metadata && { chart: { name: metadata.name, version: metadata.version } }),
       ...(leftOut.length > 0 && { leftOut }),
@@ -173,11 +178,12 @@ export function createChartRenderer(): ChartRenderer {
         layers,
         flags = givenRelease.flags,
         needsReuseFlag = false,
+        withheld,
         ...storedValuesFacts
       } = await addStoredValues(givenInputs, options);
       const revision = await findNextRevision(givenInputs, options);
       const release: Release = { ...givenRelease, flags, ...(revision !== undefined && { revision }) };
-      const loadedInputs = { release, chart, templates, layers };
+      const loadedInputs = { release, chart, templates, layers, withheld };
       files = collectSourceFileTexts(loadedInputs);
       if (flagValues !== undefined) files = new Map(files).set(flagValuesName, flagValues);
       for (const template of templates.values()) refuseLockedFile(template.file, getChartFileText(template));
@@ -207,6 +213,7 @@ export function createChartRenderer(): ChartRenderer {
         ...(chartSecrets.length > 0 && { chartSecrets }),
         ...(needsFlags && { neededFlags: { values: valueFlags, keepsStoredValues: needsReuseFlag } }),
         ...storedValuesFacts,
+        ...(layers.some(({ hasCredentials }) => hasCredentials) && { hasStoredCredentials: true }),
         listFieldSwitches: (key, source) => listFieldSwitches(loadedInputs, key, source),
         probeValues: () => createValuesProbe(inputs, (changes) => runHelm(inputs, changes, options)),
         ...(helmMajor !== undefined && { helmMajor }),

@@ -113,7 +113,7 @@ const hashChartFile: (file: ChartFile) => Buffer = memoize(({ file, content, has
  * Hashes everything that a rendering depends on. That includes the positions of inline values, since source locations
  * hold offsets.
  */
-function hashHelmInputs({ release, chart, layers, capabilities }: HelmInputs): string {
+function hashHelmInputs({ release, chart, layers, capabilities, withheld }: HelmInputs): string {
   const { deployer: _deployer, entry: _entry, refusesDuplicateKeys: _refuses, values, ...settings } = release;
   const valuesWithPositions = values.map((source) =>
     typeof source !== "string" && "part" in source ? [...mapFieldSourcesAsWritten(source.part)] : source,
@@ -122,6 +122,9 @@ function hashHelmInputs({ release, chart, layers, capabilities }: HelmInputs): s
   for (const [name, file] of chart.files) hash.update(name).update(hashChartFile(file));
   for (const { name, content, bytes } of layers)
     if (!name.startsWith("chart/")) hash.update(bytes ?? content).update("\0");
+  // Stand-ins are the same in every revision, and the fields that they keep are not.
+  if (withheld !== undefined)
+    hash.update(JSON.stringify([...withheld.realTexts])).update(withheld.lastRelease.manifest);
   return hash.digest("base64");
 }
 

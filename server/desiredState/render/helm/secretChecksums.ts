@@ -1,5 +1,5 @@
 /**
- * Decides whether a checksum of a looked-up Secret changes, which restarts pods. Helm prints the text that it would hash,
+ * Decides whether a checksum of a looked-up Secret or a stored credential changes, which restarts pods. Helm prints the text that it would hash,
  * with stand-ins, and the real values are hashed here.
  * Invariant: a hash of real values is rendered only if the live object already shows it, since it helps to guess them.
  */
@@ -9,14 +9,19 @@ import { someString, stringAt, type Value } from "../../../../shared/fieldpath/v
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import { type KeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { hasSecretKind } from "../../../../shared/masking/maskSecret.ts";
-import { secretValueInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { sha256 } from "../../../io/remoteSources/public.ts";
 import type { RenderedObject } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, LookupReader, TemplateEdits } from "./model.ts";
-import { containsStandIn, createStandIn, replaceStandIns, secondStandInPrefix } from "./standIns.ts";
-import { replaceInAllActions } from "./unknownInputs.ts";
+import {
+  containsStandIn,
+  createStandIn,
+  replaceEncodedStandIns,
+  replaceStandIns,
+  secondStandInMarks,
+} from "./standIns.ts";
+import { describeStandIns, replaceInAllActions } from "./unknownInputs.ts";
 import { unknownValuePlaceholder } from "./values.ts";
 
 /** A field whose value is the SHA-256 of a text with stand-ins. */
@@ -30,7 +35,7 @@ const inputMarker = "ownchecksum";
 /** Returns edits that make `sha256sum` print its input if that holds one of the second stand-ins. */
 export function printChecksumInputs(inputs: HelmInputs): TemplateEdits {
   const edits = replaceInAllActions(inputs, /(?<![\w.$])sha256sum\b/g, 'include "own.checksum"');
-  const hasStandIn = `or (contains "${secondStandInPrefix}" .) (contains "${btoa(secondStandInPrefix)}" .)`;
+  const hasStandIn = `or ${secondStandInMarks.map((mark) => `(contains "${mark}" .)`).join(" ")}`;
   const helper = `{{ define "own.checksum" }}{{ if ${hasStandIn} }}${inputMarker}{{ printf "%x" . }}{{ else }}{{ sha256sum . }}{{ end }}{{ end }}`;
   // Each edited file defines the helper, since any other may belong to a disabled subchart.
   const editedNames = new Set(edits.map(({ name }) => name));
@@ -66,7 +71,10 @@ export async function resolveChecksums(
       const request = { ...key, namespace: key.namespace || inputs.release.namespace };
       // What a live Secret holds is hidden, so a hash that is found there is not public.
       const live = hasSecretKind(object.value) ? undefined : await read(request).catch(() => undefined);
-      return checksums.reduce((result, checksum) => resolveChecksum(result, checksum, live, realValues), object);
+      return checksums.reduce(
+        (result, checksum) => resolveChecksum(result, checksum, live, realValues, inputs),
+        object,
+      );
     }),
   );
 }
@@ -74,8 +82,9 @@ export async function resolveChecksums(
 /** The real value for each stand-in, in base64 and as text. */
 type RealValues = Record<"encoded" | "decoded", Map<string, string>>;
 
-async function readRealValues({ lookups, release }: HelmInputs, read: LookupReader): Promise<RealValues> {
-  const values: RealValues = { encoded: new Map(), decoded: new Map() };
+async function readRealValues({ lookups, release, withheld }: HelmInputs, read: LookupReader): Promise<RealValues> {
+  const values: RealValues = { encoded: new Map(), decoded: new Map(withheld?.realTexts) };
+  for (const [standIn, text] of values.decoded) values.encoded.set(btoa(standIn), Buffer.from(text).toString("base64"));
   for (const [name, entries] of groupBy(lookups?.secretEntries ?? [], ({ secretName }) => secretName)) {
     const request = { apiVersion: "v1", kind: "Secret", namespace: release.namespace, name };
     const secret = await read(request).catch(() => undefined);
@@ -95,14 +104,15 @@ function resolveChecksum(
   { keys, input }: SecretChecksum,
   live: Value | undefined,
   { encoded, decoded }: RealValues,
+  inputs: HelmInputs,
 ): RenderedObject {
-  const inputWithEncodedValues = replaceStandIns(input, encoded);
+  const inputWithEncodedValues = replaceEncodedStandIns(input, encoded);
   const hash = sha256(replaceStandIns(inputWithEncodedValues, decoded));
   if (live !== undefined && someString(live, (text) => text === hash))
     return { ...object, value: withValueAtKeyPath(object.value, keys, hash) };
   // The chart may quote or indent a decoded value differently from its stand-in, so another hash then proves nothing.
   const isNew = live !== undefined && !containsStandIn(inputWithEncodedValues);
-  const unknownInput = { name: secretValueInputName, fields: [toJsonPointer(keys)], incomplete: [] };
+  const unknownInput = { ...describeStandIns(inputs), fields: [toJsonPointer(keys)], incomplete: [] };
   return {
     ...object,
     value: withValueAtKeyPath(object.value, keys, unknownValuePlaceholder),

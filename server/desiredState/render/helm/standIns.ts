@@ -1,6 +1,7 @@
 /**
- * The stand-ins that a chart gets for the values of a Secret that it looks up. A chart can print whatever it gets, in
- * any encoding. Invariant: a stand-in derives from the Secret's name and key, and shows only that the value is not empty.
+ * The stand-ins that a chart gets for the values of a Secret that it looks up, and for stored credentials. A chart can
+ * print whatever it gets, in any encoding.
+ * Invariant: a stand-in derives from where its value is kept, and shows only that the value is not empty.
  */
 
 import { asMap, mapValues, stringAt, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
@@ -15,7 +16,13 @@ export interface SecretEntry {
 
 // Each prefix has nine bytes, so that it is a prefix in base64 too.
 const standInPrefix = "StandInAa";
-export const secondStandInPrefix = "DummyText";
+const secondStandInPrefix = "DummyText";
+
+/** A text that holds a second stand-in has one of these, also if it is encoded as a whole in base64. */
+export const secondStandInMarks: readonly string[] = [
+  secondStandInPrefix,
+  ...["", "x", "xx"].map((lead) => btoa(lead + secondStandInPrefix).slice(4, 12)),
+];
 
 const standInPattern = new RegExp(
   [
@@ -32,8 +39,8 @@ export function createStandIn({ secretName, key }: SecretEntry): string {
 }
 
 /** The stand-in for a second rendering. It differs from the first one in its length and in every character. */
-export function createSecondStandIn({ secretName, key }: SecretEntry): string {
-  const digits = [...sha256(`${secretName}/${key}`).slice(0, 25)];
+export function createSecondStandIn(standIn: string): string {
+  const digits = [...sha256(standIn).slice(0, 25)];
   return secondStandInPrefix + digits.map((digit) => (Number.parseInt(digit, 16) + 16).toString(32)).join("");
 }
 
@@ -61,13 +68,31 @@ export function insertStandIns(secret: ValueMap): { readonly secret: Value; read
   return { secret: secretWithStandIns, entries };
 }
 
-/** Replaces the stand-ins that are keys of `replacements`. */
+/** Replaces the stand-ins that are keys of `replacements`, also within a text that is encoded in base64. */
 export function replaceStandIns(text: string, replacements: ReadonlyMap<string, string>): string {
-  return text.replace(standInPattern, (standIn) => replacements.get(standIn) ?? standIn);
+  const replaceIn = (plainText: string): string =>
+    plainText.replace(standInPattern, (standIn) => replacements.get(standIn) ?? standIn);
+  return replaceIn(text).replace(encodedTextPattern, (encoded) => {
+    const decoded = decodeBase64Text(encoded);
+    const replaced = replaceIn(decoded);
+    return replaced === decoded ? encoded : Buffer.from(replaced).toString("base64");
+  });
+}
+
+/** Replaces only the stand-ins that were encoded by themselves, where no template can have quoted or indented them. */
+export function replaceEncodedStandIns(text: string, replacements: ReadonlyMap<string, string>): string {
+  return text.replace(encodedTextPattern, (encoded) => replacements.get(encoded) ?? encoded);
 }
 
 export function containsStandIn(text: string): boolean {
-  return text.search(standInPattern) >= 0;
+  const decodedTexts = (text.match(encodedTextPattern) ?? []).map(decodeBase64Text);
+  return [text, ...decodedTexts].some((one) => one.search(standInPattern) >= 0);
+}
+
+const encodedTextPattern = /[A-Za-z\d+/]{40,}={0,2}/g;
+
+function decodeBase64Text(encoded: string): string {
+  return Buffer.from(encoded, "base64").toString();
 }
 
 /**

@@ -1,16 +1,15 @@
 /**
  * Adds the stored values that `helm upgrade` reuses from the last release. Counterpart in Go: `Upgrade.reuseValues`.
- * Invariant: stored values may be secret, so they reach Helm through stdin, and no rendered field reveals one that was
- * only in a Secret.
+ * Invariant: stored values reach Helm through stdin, and their credentials only if the user says so. Even then, no
+ * rendered field repeats one that was only in a Secret.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../../../shared/manifest/documents.ts";
 import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
 import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
-import { storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
+import { storedCredentialInputName, storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import type { Rendering } from "../model.ts";
 import type { LastReleaseRead, RenderContext } from "../renderer.ts";
 import { isInChartFile } from "./chartFiles.ts";
@@ -20,18 +19,22 @@ import type { Release } from "./release.ts";
 import { combineWithStoredValues } from "./reusedNulls.ts";
 import { listFlagAssignments } from "./valueFlags.ts";
 import {
+  createValuesLayer,
   findEffectiveChartValue,
   startsWithKeys,
   unknownDefaultsLayerName,
   unknownValuePlaceholder,
   type ValuesLayer,
 } from "./values.ts";
-import { parseChartYamlFile, parseHelmOutput } from "./yaml.ts";
+import { withholdCredentials } from "./withheldValues.ts";
+import { parseHelmOutput } from "./yaml.ts";
 
 /** The name of the values layer that is passed on stdin, as in `--values=-`. */
 export const stdinLayerName = "-";
 
-interface LayersWithStoredValues extends Pick<Rendering, "storedValues" | "droppedValues"> {
+interface LayersWithStoredValues
+  extends Pick<Rendering, "storedValues" | "droppedValues">,
+    Pick<HelmInputs, "withheld"> {
   readonly layers: readonly ValuesLayer[];
   /** Replaces the release's flags. */
   readonly flags?: readonly string[];
@@ -46,8 +49,31 @@ export interface StoredValuesContext extends Pick<RenderContext, "readLastReleas
   readonly hasRelease?: () => Promise<boolean | undefined>;
 }
 
-/** Adds the stored values between the charts' defaults and the user's values, if the upgrade reuses them. */
+/** Adds the stored values if the upgrade reuses them, with stand-ins for the credentials that the chart may not get. */
 export async function addStoredValues(
+  inputs: ChartInputs,
+  context: StoredValuesContext,
+): Promise<LayersWithStoredValues> {
+  const added = await insertStoredLayer(inputs, context);
+  if (added.storedValues !== "read" && inputs.release.remote?.source.kind !== "installed") return added;
+  const { answer, credentials } = (await context.readLastRelease?.(inputs.release)) ?? {};
+  if (answer === undefined || "problem" in answer || credentials === "real") return added;
+  const release = { ...inputs.release, flags: added.flags ?? inputs.release.flags };
+  const defaults = inputs.layers.filter(({ name }) => name.startsWith("chart/"));
+  const nextStep = credentials === "onRequest" ? readReleaseStep : undefined;
+  return {
+    ...added,
+    ...withholdCredentials({ release, layers: added.layers }, defaults, { lastRelease: answer, nextStep }),
+  };
+}
+
+const readReleaseStep: NextStep = {
+  text: "Add --read-release, if you trust the chart and its values files",
+  flag: "read-release",
+};
+
+/** Puts the stored values between the charts' defaults and the user's values. */
+async function insertStoredLayer(
   inputs: ChartInputs,
   { readLastRelease, keepsStoredValues, hasRelease }: StoredValuesContext,
 ): Promise<LayersWithStoredValues> {
@@ -75,7 +101,7 @@ export async function addStoredValues(
     return { layers, droppedValues: { keyPaths, changedKeyPaths, storedAt: lastRelease.deployedAt } };
   }
   if (policy !== "reuse" && lastRelease?.values?.supplied.size === 0) return { layers };
-  if (lastRelease?.values === undefined || !read?.mayRenderValues) {
+  if (lastRelease?.values === undefined) {
     // `null` is what "helm get values" prints for a release that has no values.
     const isDeclaredEmpty =
       policy === undefined && lastRelease === undefined && userLayers.some(({ text }) => text.trim() === "null");
@@ -86,14 +112,18 @@ export async function addStoredValues(
     if (policy === undefined && !hasLiveState) return { layers, storedValues: "unread", needsReuseFlag };
     const isSecretDenied = read?.answer !== undefined && "problem" in read.answer && read.answer.cause === "denied";
     const unknown = { unknown: storedValuesInputName, nextStep: adviseOnStoredValues(release, read), isSecretDenied };
-    const unknownLayer = { ...createLayer("stored.yaml", new Map()), unknown };
+    const unknownLayer = { ...createValuesLayer("stored.yaml", new Map()), unknown };
     return { layers: [...defaultLayers, unknownLayer, ...userLayers], storedValues: "unknown", needsReuseFlag };
   }
   const reused = combineWithStoredValues(inputs, userLayers, lastRelease.values);
-  const storedLayer = { ...createLayer(stdinLayerName, reused.stored), storedRelease: lastRelease };
+  const storedLayer = {
+    ...createValuesLayer(stdinLayerName, reused.stored),
+    storedRelease: lastRelease,
+    hasCredentials: read?.credentials === "real",
+  };
   // With --reuse-values, the last chart's values.yaml replaces that of the new one.
   const keptDefaultLayers = defaultLayers.map((layer) =>
-    policy === "reuse" && layer.scope?.folder === "" ? createLayer(layer.name, new Map()) : layer,
+    policy === "reuse" && layer.scope?.folder === "" ? createValuesLayer(layer.name, new Map()) : layer,
   );
   return {
     layers: [...keptDefaultLayers, storedLayer, ...reused.userLayers],
@@ -112,29 +142,22 @@ function mayReadValues({ chart, templates }: ChartInputs): boolean {
 export function adviseOnStoredValues({ name, namespace, valuesPolicy }: Release, read?: LastReleaseRead): NextStep {
   const replacedFlag = valuesPolicy === undefined ? "" : `, in place of --${valuesPolicy}-values`;
   const output = `the output of "helm get values ${name} -n ${namespace} -o yaml" as values${replacedFlag}`;
-  if (read === undefined || (read.answer !== undefined && "problem" in read.answer)) return `Give ${output}`;
-  const ending = read.answer === undefined ? `or give ${output}` : "if you trust the chart and its values files";
-  return { text: `Add --read-release, ${ending}`, flag: "read-release" };
+  if (read === undefined || read.answer !== undefined) return `Give ${output}`;
+  return { text: `Add --read-release, or give ${output}`, flag: "read-release" };
 }
 
-function createLayer(name: string, values: Value): ValuesLayer {
-  const content = printJson(values);
-  const file = { file: "", content: Buffer.from(content) };
-  return { name, content, file: "", text: "", documents: () => parseChartYamlFile(file) };
-}
-
-/** Hides the fields that would reveal a secret stored value, and marks them as unknown. */
+/** For a chart that got the real credentials: hides the fields that would reveal one, and marks them as unknown. */
 export function maskSecretStoredValues(
   objects: readonly ObjectWithUnknownInputs[],
   layers: readonly ValuesLayer[],
 ): readonly ObjectWithUnknownInputs[] {
-  const lastRelease = layers.find(({ storedRelease }) => storedRelease !== undefined)?.storedRelease;
+  const lastRelease = layers.find(({ hasCredentials }) => hasCredentials)?.storedRelease;
   if (lastRelease === undefined) return objects;
   const lastObjects = parseHelmOutput(lastRelease.manifest).objects.map(({ locatedValue }) => locatedValue.value);
   const maskObject = createStoredValueMask(lastRelease.values?.supplied ?? null, lastObjects, unknownValuePlaceholder);
   return objects.map((object) => {
     const { value, hiddenPointers, incompletePointers } = maskObject(object.value);
-    const input = { name: "a stored value that may be secret", fields: hiddenPointers, incomplete: incompletePointers };
+    const input = { name: storedCredentialInputName, fields: hiddenPointers, incomplete: incompletePointers };
     return hiddenPointers.length === 0
       ? object
       : { ...object, value, unknownInputs: [...(object.unknownInputs ?? []), input] };

@@ -9,11 +9,15 @@ import { kubeVersionStep, type NextStep } from "../../../../shared/ownership/mod
 import {
   chartDigestInputName,
   kubePatchInputName,
+  secretValueInputName,
+  storedCredentialInputName,
   timeInputName,
+  type UnknownTemplateInput,
 } from "../../../../shared/ownership/model/renderFacts.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { findChartScopesOfFile } from "./chart.ts";
 import { isInChartFile } from "./chartFiles.ts";
+import { findInspections, getActionId } from "./inspectedLookups.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 import { analyzeTaint, type TaintedTemplateBody, type TemplateActionPredicate } from "./taint.ts";
 import { findValueReferences, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
@@ -31,7 +35,8 @@ import {
 } from "./values.ts";
 
 export interface UnknownChartInput {
-  readonly kind: "lookup" | "capabilities" | "time" | "chartVersion" | "values";
+  /** `inspection`: a stand-in that the chart inspects where the last release's chart did not. */
+  readonly kind: "lookup" | "capabilities" | "time" | "chartVersion" | "values" | "inspection";
   /** The input's description in messages, worded to follow "depends on". */
   readonly name: string;
   readonly nextStep?: NextStep | undefined;
@@ -151,8 +156,41 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
       bodies: analyzeTaint(templates, isTaintSource),
     });
   }
-  return taintedInputs;
+  return [...taintedInputs, ...findInspectedStandIns(inputs, isConditionFalse)];
 });
+
+/** Finds what depends on the stored credentials that the chart inspects. A second run finds what merely copies them. */
+function findInspectedStandIns(
+  inputs: HelmInputs,
+  isConditionFalse: TemplateActionPredicate,
+): readonly UnknownChartInput[] {
+  const { withheld, chart, templates } = inputs;
+  if (withheld === undefined) return [];
+  // `tpl` counts as inspecting a value whose own code reads a stand-in.
+  const readsStandIn = (code: string): boolean =>
+    findValueReferences(code).some((keys) => withheld.keyPaths.some((path) => doKeyPathsOverlap(path, keys)));
+  const keyPaths = [...withheld.keyPaths, ...findValuesWithTemplateCode(inputs, readsStandIn)];
+  const { inspectingActions } = findInspections(templates, (name) =>
+    findChartScopesOfFile(chart, name).flatMap(({ valuesPath }) =>
+      keyPaths.flatMap((keys) => {
+        if (startsWithKeys(keys, valuesPath)) return [keys.slice(valuesPath.length)];
+        return keys[0] === "global" ? [keys] : [];
+      }),
+    ),
+  );
+  if (inspectingActions.size === 0) return [];
+  const lastTemplates = withheld.lastRelease.values?.templates ?? [];
+  // A release does not hold its subcharts. One that cannot be edited here is taken to be the same.
+  const wasInLastRelease: TemplateActionPredicate = ({ text }, name) =>
+    findChartScopesOfFile(chart, name).some(({ folder, isReadOnly }) => folder !== "" && isReadOnly) ||
+    lastTemplates.some((template) => template.includes(text));
+  return (["values", "inspection"] as const).flatMap((kind) => {
+    const isTaintSource: TemplateActionPredicate = (action, name) =>
+      inspectingActions.has(getActionId(action, name)) && wasInLastRelease(action, name) === (kind === "values");
+    const bodies = analyzeTaint(templates, isTaintSource, isConditionFalse);
+    return bodies.some(({ actions }) => actions.size > 0) ? { kind, ...describeStandIns(inputs), bodies } : [];
+  });
+}
 
 /**
  * Returns the key paths of the values that must be truthy for an `if` to hold. That is `a` for `if .Values.a`, and both
@@ -168,6 +206,14 @@ function findValuesRequiredTruthy({ code }: TemplateAction): readonly (readonly 
       depth += segment === "(" ? 1 : segment === ")" ? -1 : 0;
       return depth === 0 ? findValueReferences(segment) : [];
     });
+}
+
+/** Names the unknown input that a chart's stand-ins are. */
+export function describeStandIns({
+  withheld,
+}: Pick<HelmInputs, "withheld">): Pick<UnknownTemplateInput, "name" | "nextStep"> {
+  if (withheld === undefined) return { name: secretValueInputName };
+  return { name: storedCredentialInputName, ...(withheld.nextStep && { nextStep: withheld.nextStep }) };
 }
 
 export function describeValuesOrigin(origin: string): string {

@@ -32,6 +32,8 @@ export interface ValuesLayer {
   readonly unknown?: UnknownValues;
   /** For stored values, the release that they come from. */
   readonly storedRelease?: StoredRelease;
+  /** Set if the user has let the chart get the credentials among these stored values. */
+  readonly hasCredentials?: boolean;
   /** The layer's YAML documents. Parsed on demand, since a check without findings does not need them. */
   documents(): readonly LocatedValue[];
 }
@@ -136,6 +138,13 @@ function createLayer(name: string, file: ChartFile, scope?: ChartScope): ValuesL
     scope,
     documents: () => parseChartYamlFile(file),
   };
+}
+
+/** Creates a layer of values that no file has. */
+export function createValuesLayer(name: string, values: Value): ValuesLayer {
+  const content = printJson(values);
+  const file = { file: "", content: Buffer.from(content) };
+  return { name, content, file: "", text: "", documents: () => parseChartYamlFile(file) };
 }
 
 export const listRootValues: (layer: ValuesLayer) => readonly ChartValueNode[] = memoize((layer) =>

@@ -18,10 +18,10 @@ test.each<[string, Partial<ReleaseRequest>, boolean]>([
   ["a post-renderer", { remote, postRenderer: "/repo/patches" }, false],
   ["a template in a flag", { remote, flags: ["--set=note=\\{\\{ .Values.password }}"] }, false],
   ["a template in JSON", { remote, flags: ['--set-json=note="\\u007B{ .Values.password }}"'] }, false],
-])("whether a pipeline renders the stored values with %s", (_, request, expected) => {
+])("whether the chart gets the stored credentials with %s", (_, request, expected) => {
   const unit = createReleaseUnit({ ...localChart, ...request }, ["/repo"]);
   expect(
-    decideReleaseAccess(defaultCheckOptions, { cwd: "/repo", variables: {} }, unit, () => undefined)?.rendersValues,
+    decideReleaseAccess(defaultCheckOptions, { cwd: "/repo", variables: {} }, unit, () => undefined)?.passesCredentials,
   ).toBe(expected);
 });
 
@@ -32,25 +32,8 @@ test.each([
 ])("a remote chart gets none if %s is in a checkout with %s", (name, file) => {
   const { root } = folderWith({ [file]: "" });
   const unit = createReleaseUnit({ ...localChart, remote }, [root]);
-  const rendersValues = (folder: string) =>
+  const passesCredentials = (folder: string) =>
     decideReleaseAccess(defaultCheckOptions, { cwd: root, variables: { [name]: folder } }, unit, () => undefined)
-      ?.rendersValues;
-  expect([rendersValues(`${root}/.cache`), rendersValues(folderWith().root)]).toEqual([false, true]);
-});
-
-test.each([
-  ["| less", { isStdinTerminal: true, stderrTerminal: true }, {}, true],
-  ["input from a pipe", { stderrTerminal: true }, {}, true],
-  ["2>&1 | jq", { isStdinTerminal: true }, { output: "json" }, true],
-  ["no terminal", {}, {}, false],
-  ["CI", { isStdinTerminal: true, stderrTerminal: true, variables: { CI: "true" } }, {}, false],
-  ["Azure Pipelines", { stderrTerminal: true, variables: { TF_BUILD: "True" } }, {}, false],
-  ["Jenkins", { stderrTerminal: true, variables: { BUILD_NUMBER: "7" } }, {}, false],
-  ["a redirected report for a pull request", { stderrTerminal: true }, { output: "markdown" }, false],
-  ["a second report for a pull request", { stderrTerminal: true }, { markdownFile: "plan.md" }, false],
-] as const)("whether a chart of the workspace gets the stored values with %s", (_, terminal, flags, expected) => {
-  const environment = { cwd: "/repo", variables: {}, ...terminal };
-  const unit = createReleaseUnit(localChart, ["/repo"]);
-  const access = decideReleaseAccess({ ...defaultCheckOptions, ...flags }, environment, unit, () => undefined);
-  expect(access?.rendersValues).toBe(expected);
+      ?.passesCredentials;
+  expect([passesCredentials(`${root}/.cache`), passesCredentials(folderWith().root)]).toEqual([false, true]);
 });
