@@ -38,7 +38,7 @@ function findKeptCredentials(objects: readonly RenderedObject[], withheld: HelmI
   );
   return [...(withheld?.realTexts.values() ?? [])]
     .filter((credential) => keptTexts.some((text) => text.includes(credential) || text === encodeBase64(credential)))
-    .map((credential) => ({ text: maskText(credential, hashWithProcessKey), isByName: false }));
+    .map((credential) => ({ text: maskText(credential, hashWithProcessKey), isSuspected: false }));
 }
 
 /** Helm refuses a flag with more levels of keys. */

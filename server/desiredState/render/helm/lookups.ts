@@ -10,7 +10,7 @@ import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { hasSecretKindLine } from "../../../../shared/masking/maskSecret.ts";
 import type { RenderingBaseline } from "./baseline.ts";
 import { getChartFileText, isInChartFile } from "./chartFiles.ts";
-import { findCopiedLookups } from "./inspectedLookups.ts";
+import { findCopiedLookups } from "./inspectedStandIns.ts";
 import { describeFirstRun } from "./manifest.ts";
 import type { AnsweredLookups, HelmInputs, HelmResult, HelmRunChanges, LookupReader, TemplateEdits } from "./model.ts";
 import { insertStandIns, type SecretEntry } from "./standIns.ts";

@@ -17,7 +17,7 @@ import {
 import { memoize } from "../../../../shared/util/collections.ts";
 import { findChartScopesOfFile } from "./chart.ts";
 import { isInChartFile } from "./chartFiles.ts";
-import { findInspections, getActionId } from "./inspectedLookups.ts";
+import { findInspections, getActionId } from "./inspectedStandIns.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 import { analyzeTaint, type TaintedTemplateBody, type TemplateActionPredicate } from "./taint.ts";
 import { findValueReferences, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";

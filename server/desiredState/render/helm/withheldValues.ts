@@ -11,7 +11,7 @@ import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setVal
 import { storedCredentialInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import type { StoredRelease } from "../../../io/cluster/ports.ts";
-import { wildcardKey } from "./inspectedLookups.ts";
+import { wildcardKey } from "./inspectedStandIns.ts";
 import type { HelmInputs, WithheldValues } from "./model.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import { containsStandIn, createStandIn, replaceStandIns } from "./standIns.ts";

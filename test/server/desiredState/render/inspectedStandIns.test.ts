@@ -1,6 +1,6 @@
 /** Which uses of a looked-up Secret rule out stand-ins for its values. */
 import { expect, test } from "vitest";
-import { findCopiedLookups } from "../../../../server/desiredState/render/helm/inspectedLookups.ts";
+import { findCopiedLookups } from "../../../../server/desiredState/render/helm/inspectedStandIns.ts";
 
 const call = '(lookup "v1" "Secret" .Release.Namespace "login")';
 
