@@ -18,6 +18,12 @@ export function collectChartSecrets(values: readonly Value[], digest: KeyedHashF
 /** Drops those that name an object or one of its keys, as the value of `auth.existingPasswordSecret` does. */
 export function withoutReferences(secrets: Secrets, objects: readonly Value[], digest: KeyedHashFunction): Secrets {
   if (secrets.length === 0) return secrets;
+  const tokens = new Set([...listReferencedNames(objects)].map((text) => maskText(text, digest)));
+  return secrets.filter(({ text }) => !tokens.has(text));
+}
+
+/** Lists the names of objects and of their keys. */
+export function listReferencedNames(objects: readonly Value[]): ReadonlySet<string> {
   const references = new Set<string>();
   function visit(value: Value): void {
     if (isList(value)) value.forEach(visit);
@@ -29,6 +35,5 @@ export function withoutReferences(secrets: Secrets, objects: readonly Value[], d
     }
   }
   visit(objects);
-  const tokens = new Set([...references].map((text) => maskText(text, digest)));
-  return secrets.filter(({ text }) => !tokens.has(text));
+  return references;
 }

@@ -78,7 +78,7 @@ export function createOpenReleases(
   return {
     async readForRendering(unit, release) {
       const { hasSource, answer } = await getRead(unit, release);
-      return hasSource ? { answer, mayRenderValues: true } : undefined;
+      return hasSource ? { answer, credentials: "withheld" } : undefined;
     },
     async follow(unit, target, release) {
       const stored = { name: release.name, namespace: release.storageNamespace };

@@ -81,7 +81,7 @@ const maxChangedInputs = 5_000;
 /** In a repository with more inputs than this, the base is not read in advance. */
 const maxPreparedInputs = 5_000;
 const firstPatienceMs = 10_000;
-const readsSimulatedReleases: PlanOptions = { readReleases: { scope: "all", rendersValues: true } };
+const readsSimulatedReleases: PlanOptions = { readReleases: { scope: "all", passesCredentials: true } };
 
 export function createComparisonPlanner(root: string): ComparisonPlanner {
   let baseline: Baseline | undefined;
