@@ -67,7 +67,7 @@ export function printTable(title: string, rows: readonly Row[]): void {
 }
 
 interface Flags
-  extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts" | "baseline", string>>> {
+  extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts" | "baseline" | "files", string>>> {
   readonly large?: boolean;
 }
 
@@ -81,6 +81,7 @@ export function readFlags(): Flags {
       path: text,
       charts: text,
       baseline: text,
+      files: text,
       large: { type: "boolean" },
     },
   }).values;

@@ -5,6 +5,7 @@
  *
  * `--repository FOLDER [--path SUBFOLDER]` and `--charts FOLDER` replace the generated input of `flux` and `chart`.
  * `--baseline FILE` is the `server.cjs` of an earlier commit, with which `editor`, `views` and `flux/editor` compare.
+ * `typing` and `growth` run it in place of ours. `--files FILE,FILE` adds manifests of your own to `typing`.
  * `audit` and `flux/large` take minutes, and run only with `--large` or `--only`.
  */
 
@@ -19,7 +20,9 @@ import { type Bench, deploymentRows, withBench } from "./plans.ts";
 import { builtPrograms } from "./programs.ts";
 import { remoteChartRows } from "./remoteCharts.ts";
 import { resolveRows } from "./resolveRows.ts";
+import { shapes } from "./scenes.ts";
 import { verifyRows } from "./verifyRows.ts";
+import { growthRows, typingParts, typingRows } from "./wholeCostRows.ts";
 
 type Rows = readonly Row[];
 
@@ -29,7 +32,7 @@ interface Group {
   measure(parts: readonly string[]): Promise<Rows | undefined>;
 }
 
-const { only, large = false, repository, charts } = readFlags();
+const { only, large = false, repository, charts, files } = readFlags();
 const requestedNames = only?.split(",");
 
 const groups: Readonly<Record<string, Group>> = {
@@ -42,6 +45,8 @@ const groups: Readonly<Record<string, Group>> = {
   }),
   views: { parts: [""], measure: previewAndViews },
   resolve: { parts: [""], measure: resolveRows },
+  typing: { parts: typingParts, measure: (parts) => onServer((bench) => typingRows(bench, parts)) },
+  growth: { parts: Object.keys(shapes), measure: (parts) => onServer((bench) => growthRows(bench, parts)) },
   deployments: { parts: [""], measure: () => onServer(deploymentRows) },
   flux: {
     parts: ["empty", "large", "deployed", "editor", "changed"],
@@ -54,7 +59,8 @@ const groups: Readonly<Record<string, Group>> = {
 };
 
 const hasNetwork = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ internal }) => !internal));
-process.exitCode = (repository ?? charts) !== undefined && hasNetwork ? runInNetworkNamespace() : await measureAll();
+process.exitCode =
+  (repository ?? charts ?? files) !== undefined && hasNetwork ? runInNetworkNamespace() : await measureAll();
 
 function inParts(measureByPart: Readonly<Record<string, () => Promise<Rows>>>): Group {
   return {
@@ -106,6 +112,7 @@ function runInNetworkNamespace(): number {
   const flags = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
   const command = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh", process.execPath, ...process.argv.slice(1)];
   const { status, error } = spawnSync("unshare", [...flags, ...command], { stdio: "inherit" });
-  if (error !== undefined) console.error(`--repository and --charts need Linux with unshare and ip: ${error.message}`);
+  if (error !== undefined)
+    console.error(`--repository, --charts and --files need Linux with unshare and ip: ${error.message}`);
   return status ?? 1;
 }

@@ -3,7 +3,12 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { createMessageConnection, StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
+import {
+  createMessageConnection,
+  type MessageConnection,
+  StreamMessageReader,
+  StreamMessageWriter,
+} from "vscode-languageserver/node";
 import { installYamlServer } from "../editor/installYamlServer.ts";
 
 export interface StartedServer {
@@ -16,7 +21,9 @@ export interface StartedServer {
 
 const settings = { validate: true, schemaStore: { enable: false }, kubernetesCRDStore: { enable: false } };
 
-export async function openInYamlServer(file: string): Promise<StartedServer> {
+export async function openInYamlServer(
+  file: string,
+): Promise<StartedServer & { readonly connection: MessageConnection }> {
   const program = installYamlServer();
   const spawnedAt = performance.now();
   const child = spawn(process.execPath, [program, "--stdio"], { stdio: ["pipe", "pipe", "inherit"] });
@@ -42,6 +49,7 @@ export async function openInYamlServer(file: string): Promise<StartedServer> {
   await diagnosed;
   return {
     pid: child.pid ?? 0,
+    connection,
     initialized,
     first: performance.now() - spawnedAt,
     stop() {

@@ -150,6 +150,7 @@ export function createConsent({
       listReleaseRevisions: guard(cluster, cluster.listReleaseRevisions, () => undefined),
       readStoredRelease: guard(cluster, cluster.readStoredRelease, ({ message }) => ({ problem: message }), "releases"),
       ...(cluster.findNamespaces && { findNamespaces: guard(cluster, cluster.findNamespaces, () => []) }),
+      onOutage: (listener) => cluster.onOutage?.(listener),
       refresh: () => cluster.refresh(),
       dispose: () => cluster.dispose(),
     }),

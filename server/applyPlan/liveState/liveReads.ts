@@ -1,14 +1,14 @@
 /**
  * Caches live objects from reads and watches.
- * Invariants: one read per object at a time; late or abandoned responses are ignored; an object that can't be refreshed
- * is kept and flagged as stale.
+ * Invariants: one read per object at a time; late or abandoned responses are ignored; an object that can't be refreshed,
+ * or whose cluster has left any read unanswered, is kept and flagged as stale.
  */
 
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { computeBackoffMs } from "../../io/async/public.ts";
-import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
+import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult, Outage } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
@@ -32,7 +32,7 @@ const evictionReason = new DOMException("The live object is no longer needed", "
 export interface LiveObjectCache {
   /** Returns the cached answer; undefined until the object is requested. */
   answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult | undefined;
-  /** Returns when the answer was last known to be current. For a watched object this is the present time. */
+  /** Returns when the cluster last confirmed the answer, by a response or an event of its watch. */
   readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
   /**
    * Whether the object needs a new read, given a maximum age. With `maxAgeMs` 0 it always does, unless a read is in
@@ -60,8 +60,8 @@ interface CachedObjectState extends ClusterObjectKey {
   backoffMs: number;
   pendingRead: Promise<void> | undefined;
   watch: Watch | undefined;
-  /** Counts watch events, to detect reads that started before the latest event. */
-  watchEventCount: number;
+  /** Counts watch events and outages, to detect reads that started before the latest one. */
+  eventCount: number;
 }
 
 interface Watch {
@@ -83,14 +83,13 @@ const maxBackoffMsByState: ReadonlyMap<LiveLookupResult["state"], number> = new 
 ]);
 
 export function createLiveObjectCache(
-  { graph, now, clock, log }: SessionEnvironment,
+  { graph, now, log, isBatch }: SessionEnvironment,
   cluster: () => Promise<Cluster> | undefined,
   kinds: Pick<KindSchemaResolver, "request" | "getClusterKind">,
 ): LiveObjectCache {
   const readsById = new Map<ClusterObjectId, CachedObjectState>();
   const answersById = graph.createInputTable<LiveLookupResult>(isSameAnswer);
-  /** When each object was last known to be current. */
-  const readTimesById = graph.createInputTable<number | "watched">();
+  const readTimesById = graph.createInputTable<number>();
   let loadedCluster: Cluster | undefined;
 
   function recordAnswer(read: CachedObjectState, answer: LiveLookupResult): void {
@@ -98,7 +97,6 @@ export function createLiveObjectCache(
     read.failureCount = backoffLimitMs === undefined ? 0 : read.failureCount + 1;
     read.backoffMs =
       backoffLimitMs === undefined ? 0 : computeBackoffMs(read.failureCount - 1, firstBackoffMs, backoffLimitMs);
-    recordWatchUpToDate(read);
     read.answeredAt = now();
     const mergedAnswer = mergeIntoCachedAnswer(read.answer, answer);
     // If a read finds the cluster unreachable, stop trusting the watch: a half-open connection delivers no events.
@@ -110,24 +108,35 @@ export function createLiveObjectCache(
     read.answer = answer;
     if (!isCached(read)) return;
     answersById.set(read.id, answer);
-    if (answer.state === "live") readTimesById.set(read.id, read.watch?.isHealthy === true ? "watched" : answer.readAt);
+    if (answer.state === "live") readTimesById.set(read.id, answer.readAt);
   }
 
   /**
-   * Records that the cached object was up to date until now, if its watch is healthy. Call this just before the watch
-   * ends or is marked as failed.
+   * Marks what was read from a silent cluster as stale. Watches and reads that were open may still deliver what they
+   * had buffered, so only a new read makes an object current again.
    */
-  function recordWatchUpToDate(read: CachedObjectState): void {
-    if (read.watch?.isHealthy !== true) return;
-    read.answeredAt = now();
-    read.answer = markAnswerUpToDate(read.answer, read.answeredAt);
+  function markStale({ failure, affects }: Outage): void {
+    for (const read of readsById.values()) {
+      const { answer, target } = read;
+      if (!("source" in answer) || !affects(target)) continue;
+      stopWatch(read);
+      if (isUnreachable(answer)) continue;
+      read.eventCount++;
+      recordAnswer(read, { ...failure, source: answer.source });
+    }
+  }
+
+  async function loadCluster(): Promise<Cluster | undefined> {
+    const client = await cluster();
+    if (loadedCluster === undefined && !isBatch) client?.onOutage?.(markStale);
+    loadedCluster = client;
+    return client;
   }
 
   const isCached = (read: CachedObjectState): boolean => readsById.get(read.id) === read;
 
   async function readFromCluster(read: CachedObjectState): Promise<LiveLookupResult> {
-    loadedCluster ??= await cluster();
-    const client = loadedCluster;
+    const client = loadedCluster ?? (await loadCluster());
     if (client === undefined) return { state: "off", message: "No cluster" };
     const { target, key, abortController } = read;
     const { signal } = abortController;
@@ -165,9 +174,9 @@ export function createLiveObjectCache(
     client: Cluster,
     clusterAnswer: ObjectReadResult,
   ): Promise<void> {
-    const eventNumber = ++read.watchEventCount;
+    const eventNumber = ++read.eventCount;
     const answer = await readAtOtherApiVersions(read, client, clusterAnswer);
-    if (isCached(read) && read.watchEventCount === eventNumber && !hasOlderResourceVersion(answer, read.answer))
+    if (isCached(read) && read.eventCount === eventNumber && !hasOlderResourceVersion(answer, read.answer))
       recordAnswer(read, answer);
   }
 
@@ -180,7 +189,6 @@ export function createLiveObjectCache(
           onEnded();
         }),
       onFreshnessChange(isFresh) {
-        recordWatchUpToDate(read);
         thisWatch.isHealthy = isFresh;
         if (isFresh) read.answeredAt = now();
         storeAnswer(read, isFresh ? markAnswerUpToDate(read.answer, read.answeredAt) : read.answer);
@@ -192,19 +200,14 @@ export function createLiveObjectCache(
   }
 
   function stopWatch(read: CachedObjectState): void {
-    recordWatchUpToDate(read);
     const { watch: activeWatch } = read;
     read.watch = undefined;
-    storeAnswer(read, read.answer);
     activeWatch?.stop();
   }
 
   return {
     answer: (target, key) => answersById.get(getClusterObjectId(target, key)),
-    readAt(target, key) {
-      const time = readTimesById.get(getClusterObjectId(target, key));
-      return time === "watched" ? clock() : time;
-    },
+    readAt: (target, key) => readTimesById.get(getClusterObjectId(target, key)),
     needsRead(target, key, maxAgeMs) {
       const read = readsById.get(getClusterObjectId(target, key));
       if (read === undefined) return true;
@@ -230,7 +233,7 @@ export function createLiveObjectCache(
         return read.pendingRead;
       }
       storeAnswer(read, read.answer);
-      const { watchEventCount } = read;
+      const { eventCount } = read;
       read.pendingRead = readFromCluster(read)
         .catch((error: unknown): LiveLookupResult => {
           log("error", `${formatObjectKey(key)} could not be read. ${formatStackWithoutMessage(error)}`);
@@ -239,7 +242,7 @@ export function createLiveObjectCache(
         .then((answer) => {
           if (!isCached(read)) return;
           read.pendingRead = undefined;
-          if (read.watchEventCount === watchEventCount) recordAnswer(read, answer);
+          if (read.eventCount === eventCount) recordAnswer(read, answer);
         });
       return read.pendingRead;
     },
@@ -272,7 +275,7 @@ const initialObjectState = {
   backoffMs: 0,
   pendingRead: undefined,
   watch: undefined,
-  watchEventCount: 0,
+  eventCount: 0,
 } as const satisfies Partial<CachedObjectState>;
 
 /** Only objects whose last read succeeded can be watched. */

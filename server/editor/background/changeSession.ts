@@ -12,7 +12,7 @@
  *   did not show.
  * - The indexes (`keptWorkspace.ts`) and the predictions outlive a plan. With up to 5,000 inputs, the indexes are read
  *   before the first edit. Git, not file events, tells which of them an edit outdates.
- * - Live objects are kept for 30 s, or until any read or watch finds another answer (`liveReads.ts`).
+ * - Live objects are kept for 30 s, or until any read or watch finds another answer or none (`liveReads.ts`).
  */
 
 import path from "node:path";
@@ -187,6 +187,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     { hadStatus }: FollowedFile,
     ownStatus: StatusBarState | undefined,
   ): Promise<StatusBarState | undefined> {
+    if (ownStatus?.icon === "unreachable") return ownStatus;
     const failsByItself =
       ownStatus?.icon === "fails" && (await getDiagnostics(uri)).some(({ severity }) => severity === "error");
     return failsByItself || (ownStatus === undefined && !hadStatus) ? ownStatus : checkingStatus;
@@ -225,6 +226,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   }
 
   session.onKubeconfigChange(() => invalidatePlans("cluster"));
+  liveReads.onOutage(store.check.onOutage);
   session.onNewRevision(() => tracker.invalidate("cluster"));
 
   /** Passes a change on to the session, and then to the plans. */

@@ -23,6 +23,8 @@ export interface LiveReads {
   expire(): boolean;
   clear(): void;
   onChange(listener: () => void): void;
+  /** Calls the listener when a cluster that the editor has read stops answering. */
+  onOutage(listener: () => void): void;
 }
 
 interface Read {
@@ -42,6 +44,7 @@ export function createLiveReads(now: () => number): LiveReads {
   const stopsByRequest = new Map<string, () => void>();
   let startedAt = now();
   let listener = (): void => undefined;
+  const outageListeners: (() => void)[] = [];
 
   function compare(key: ObjectKey, answer: ObjectReadResult): ObjectReadResult {
     const digest = digestsByObject.get(identify(key, answer));
@@ -58,15 +61,21 @@ export function createLiveReads(now: () => number): LiveReads {
   return {
     clear,
     dryRuns: { factsByObject: new Map(), onChange: () => listener() },
-    observe: (cluster) => ({
-      ...cluster,
-      async get(target, key, signal) {
-        const answer = await cluster.get(target, key, signal);
-        return signal.aborted ? answer : compare(key, answer);
-      },
-      watch: (target, key, watcher) =>
-        cluster.watch(target, key, { ...watcher, onAnswer: (answer) => watcher.onAnswer(compare(key, answer)) }),
-    }),
+    onOutage: (outageListener) => void outageListeners.push(outageListener),
+    observe(cluster) {
+      cluster.onOutage?.(() => {
+        for (const outageListener of outageListeners) outageListener();
+      });
+      return {
+        ...cluster,
+        async get(target, key, signal) {
+          const answer = await cluster.get(target, key, signal);
+          return signal.aborted ? answer : compare(key, answer);
+        },
+        watch: (target, key, watcher) =>
+          cluster.watch(target, key, { ...watcher, onAnswer: (answer) => watcher.onAnswer(compare(key, answer)) }),
+      };
+    },
     record: (cluster) => ({
       ...cluster,
       async get(target, key, signal) {

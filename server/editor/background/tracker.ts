@@ -59,6 +59,8 @@ export function createChangeTracker({
   const waiting: (() => void)[] = [];
   const due = { plan: true, disk: false, cluster: false, settings: false };
   let isDisposed = false;
+  /** Whether the latest plan has met an outage, and whether one has begun since the running plan started. */
+  const outage = { isPlanned: false, isNew: false };
   let preparing: Promise<void> = Promise.resolve();
 
   function publish(next: Changes): void {
@@ -133,8 +135,10 @@ export function createChangeTracker({
     if (running !== undefined || isDisposed) return;
     running = new AbortController();
     const { signal } = running;
+    outage.isNew = false;
     const comparisons = await planRepositories(signal);
     running = undefined;
+    if (!signal.aborted) outage.isPlanned = outage.isNew || comparisons.some(({ clusterProblem }) => clusterProblem);
     if (isDisposed) return closePlanners();
     if (!signal.aborted) publish({ comparisons, isOutdated: due.plan && changes.isOutdated });
     if (due.plan) return timer === undefined ? run() : undefined;
@@ -183,6 +187,12 @@ export function createChangeTracker({
   }
 
   liveReads.onChange(() => invalidate("cluster"));
+  // A plan that has met an outage retries its own reads. Starting over at each timeout would never end if one of them
+  // always hangs.
+  liveReads.onOutage(() => {
+    if (!outage.isPlanned) invalidate("cluster");
+    Object.assign(outage, { isPlanned: true, isNew: true });
+  });
   timer = setTimeout(run, 0);
   return {
     invalidate,

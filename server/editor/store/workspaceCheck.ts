@@ -35,6 +35,8 @@ export interface WorkspaceCheck {
   onEdit(file: string): void;
   onClose(file: string): void;
   onDiskChange(files: readonly string[]): void;
+  /** Outdates a result that rests on answers of a cluster, unless it has met an outage itself. */
+  onOutage(): void;
   /** Call when all predictions are invalid, such as after a switch to another cluster. */
   invalidate(): void;
 }
@@ -145,16 +147,25 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
     onChange();
   }
 
+  function invalidate(): void {
+    if (inputs.files.length === 0) return;
+    inputs.cache = createPredictionCache();
+    markOutdated();
+  }
+
   return {
     run,
     planFiles,
     onEdit,
     onDiskChange,
     get: () => result,
-    invalidate() {
-      if (inputs.files.length === 0) return;
-      inputs.cache = createPredictionCache();
-      markOutdated();
+    invalidate,
+    onOutage() {
+      // A repeated check whose own read hangs must not start yet another one.
+      const hasMetOutage = result.plans.some(({ objects }) =>
+        objects.some(({ notChecked }) => notChecked?.cause === "unreachable"),
+      );
+      if (!result.isOutdated && !hasMetOutage) invalidate();
     },
     async refresh() {
       pendingRefresh = pendingRefresh.then(runAgain, runAgain);

@@ -3,7 +3,9 @@
  * instead of throwing.
  */
 
+import type { RefreshFailure } from "../../../shared/ownership/model/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { createSemaphore, type Semaphore } from "../async/semaphore.ts";
 import { LRUCache } from "../caching/lruCache.ts";
 import { createCapabilityReader } from "./capabilities.ts";
@@ -23,6 +25,7 @@ import {
   maxWatches,
   type ObjectKey,
   type ObjectReadResult,
+  type Outage,
   type SignInHost,
   type TargetProblem,
   toOffAnswer,
@@ -82,6 +85,15 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
   const watchSlots = createSemaphore(maxWatches);
   const watchControllers = new Set<AbortController>();
   const neverAborted = new AbortController().signal;
+  const outageListeners: ((outage: Outage) => void)[] = [];
+
+  function announceOutage(connectionKey: string, failure: RefreshFailure): void {
+    const affects = memoize((target: ClusterTarget): boolean => {
+      const resolvedTarget = kubeconfigs.resolve(target);
+      return "value" in resolvedTarget && getConnectionKey(resolvedTarget.value) === connectionKey;
+    });
+    for (const listener of outageListeners) listener({ failure, affects });
+  }
 
   function getClient(target: ClusterTarget): ValueOrErrorMessage<TargetClient> {
     const resolvedTarget = kubeconfigs.resolve(target);
@@ -93,7 +105,9 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       };
     }
     const connectionKey = getConnectionKey(resolvedTarget.value);
-    const client = clientsByKey.get(connectionKey) ?? createClient(resolvedTarget.value, options, watchSlots);
+    const client =
+      clientsByKey.get(connectionKey) ??
+      createClient(resolvedTarget.value, options, watchSlots, (failure) => announceOutage(connectionKey, failure));
     if ("problem" in client) return client;
     clientsByKey.set(connectionKey, client);
     return { value: { ...client, connectionKey, context: resolvedTarget.value } };
@@ -210,6 +224,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
         listMetadata: (query, onPage, signal) => listMetadata(connection, gate, query, onPage, signal),
       };
     },
+    onOutage: (listener) => void outageListeners.push(listener),
     refresh() {
       for (const client of clientsByKey.values()) {
         client.connection.resetBackoff();
@@ -239,12 +254,13 @@ function createClient(
   target: PinnedClusterTarget,
   { env, limits, log, schemas, signInHost }: ClusterOptions,
   watchSlots: Semaphore,
+  onOutage: (failure: RefreshFailure) => void,
 ): ClusterClient | TargetProblem {
   const endpoint = resolveEndpoint(target, env, limits, signInHost);
   if ("problem" in endpoint) return endpoint;
   const { serverName } = endpoint.value;
   log?.("info", `Context ${target.context} is read from ${serverName}`);
-  const unloggedConnection = createApiServerConnection(endpoint.value, limits);
+  const unloggedConnection = createApiServerConnection(endpoint.value, limits, onOutage);
   const connection = log === undefined ? unloggedConnection : withRequestLog(unloggedConnection, serverName, log);
   const discovery = createDiscoveryClient(connection);
   const openApi = createOpenApiClient(connection, {

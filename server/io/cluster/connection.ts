@@ -7,6 +7,7 @@
 
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { RefreshFailure } from "../../../shared/ownership/model/snapshot.ts";
 import { createBackoff } from "../async/backoff.ts";
 import { createDeadline } from "../async/deadline.ts";
 import { raceAbort } from "../async/orAborted.ts";
@@ -40,7 +41,12 @@ const maxConcurrentDryRuns = 16;
 /** The limit on retries and redirects of one request, as in client-go. */
 const maxRetriesAndRedirects = 10;
 
-export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: RequestLimits): ApiServerConnection {
+/** `onOutage` is called for the first read without an answer after each answer. */
+export function createApiServerConnection(
+  endpoint: ApiServerEndpoint,
+  limits: RequestLimits,
+  onOutage?: (failure: RefreshFailure) => void,
+): ApiServerConnection {
   const { server, serverName } = endpoint;
   const requestSlots = createSemaphore(maxConcurrentRequests);
   const dryRunSlots = createSemaphore(maxConcurrentDryRuns);
@@ -48,6 +54,26 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
   let lastFailure: RequestFailure | undefined;
   let rejectedCredentials: RequestCredentials | undefined;
   let consecutiveTimeouts = 0;
+  /** Undefined before the first answer, and during an outage. */
+  let answeredAt: number | undefined;
+
+  function reportOutage(failure: RefreshFailure): void {
+    if (answeredAt === undefined) return;
+    answeredAt = undefined;
+    onOutage?.(failure);
+  }
+
+  const toTimeout = (waitedMs: number): RefreshFailure => ({
+    state: "slow",
+    message: `${serverName} did not answer within ${waitedMs / 1000} s`,
+  });
+
+  /** Most callers have a deadline of their own, which runs out before the connection's. */
+  function recordAbandonedRead(sentAt: number): void {
+    const waitedMs = performance.now() - sentAt;
+    if (waitedMs >= limits.silenceMs && (answeredAt ?? 0) < sentAt)
+      reportOutage(toTimeout(Math.round(waitedMs / 1000) * 1000));
+  }
 
   function startBackoff(failure: RequestFailure, minDelayMs?: number): RequestFailure {
     lastFailure = failure;
@@ -111,6 +137,7 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
    */
   function updateHealth(answer: ApiAnswer, { response, credentials }: OpenResponse): ApiAnswer {
     consecutiveTimeouts = 0;
+    answeredAt = performance.now();
     if (answer.state === "signedOut") {
       rejectedCredentials = credentials;
       return startBackoff({
@@ -127,16 +154,11 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
   }
 
   function recordConnectionFailure(error: unknown, isTimeout: boolean, timeoutMs: number): RequestFailure {
-    if (!isTimeout)
-      return startBackoff({
-        state: "unreachable",
-        message: `${serverName} cannot be reached: ${describeNetworkError(error, endpoint)}`,
-        ...adviseOnProxy(error, endpoint),
-      });
-    const failure: RequestFailure = {
-      state: "slow",
-      message: `${serverName} did not answer within ${timeoutMs / 1000} s`,
-    };
+    const failure: RefreshFailure = isTimeout
+      ? toTimeout(timeoutMs)
+      : { state: "unreachable", message: `${serverName} cannot be reached: ${describeNetworkError(error, endpoint)}` };
+    reportOutage(failure);
+    if (!isTimeout) return startBackoff({ ...failure, ...adviseOnProxy(error, endpoint) });
     // A single timeout may be specific to the requested object, so only the second in a row starts a backoff.
     return ++consecutiveTimeouts > 1 ? startBackoff(failure) : failure;
   }
@@ -167,6 +189,7 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
     const isDryRun = request.method === "PATCH";
     const releaseSlot = await (isDryRun ? dryRunSlots : requestSlots).acquire(signal);
     if (releaseSlot === undefined) return abortedFailure;
+    const sentAt = performance.now();
     const timeoutSignal = createDeadline(timeoutMs);
     const stopSignal = AbortSignal.any([signal, timeoutSignal]);
     let openedResponse: OpenResponse | undefined;
@@ -183,7 +206,10 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
         openedResponse,
       );
     } catch (error) {
-      if (signal.aborted) return abortedFailure;
+      if (signal.aborted) {
+        if (!isDryRun && openedResponse === undefined) recordAbandonedRead(sentAt);
+        return abortedFailure;
+      }
       // A webhook that hangs says nothing about the server, so other objects are still tried.
       if (isDryRun && timeoutSignal.aborted)
         return {

@@ -70,6 +70,8 @@ export interface RequestLimits {
    * plugin keeps running for later requests.
    */
   readonly waitsForSignIn?: true;
+  /** A read that its caller gives up after this long without any answer counts as timed out. */
+  readonly silenceMs: number;
   /** How long a request may wait in total for `Retry-After`. */
   readonly retryBudgetMs: number;
   /** The idle timeout of a watch. The server sends a bookmark about every minute. */
@@ -96,6 +98,7 @@ export interface SizeLimit {
 
 export const defaultLimits: RequestLimits = {
   responseTimeoutMs: 30_000,
+  silenceMs: 8_000,
   retryBudgetMs: 3_000,
   watchIdleMs: 150_000,
   object: { bytes: 8 * 1024 * 1024, values: 150_000 },

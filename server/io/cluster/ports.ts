@@ -4,7 +4,12 @@ import type { DryRunOutcome, DryRunRequest } from "../../../shared/apply/dryRunO
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease, ReleaseRevision } from "../../../shared/manifest/helmMetadata.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
-import type { KubectlDefaults, LiveLookupResult, LiveSource } from "../../../shared/ownership/model/snapshot.ts";
+import type {
+  KubectlDefaults,
+  LiveLookupResult,
+  LiveSource,
+  RefreshFailure,
+} from "../../../shared/ownership/model/snapshot.ts";
 import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { StoredRelease } from "../files/releaseSecret.ts";
@@ -148,6 +153,12 @@ export interface WatchHistoryListener {
    * versions of the object that precede the next event.
    */
   onRestart(): void;
+}
+
+/** A cluster that has answered before gave no answer to a read, so nothing that was read from it is known to hold. */
+export interface Outage {
+  readonly failure: RefreshFailure;
+  affects(target: ClusterTarget): boolean;
 }
 
 /** How many objects one cluster client watches by name at a time. */
@@ -374,6 +385,11 @@ export interface Cluster {
    * it serves saved or simulated objects, or if it is wrapped by the editor's consent check.
    */
   openSurvey?(target: ClusterTarget): ClusterSurvey | { readonly problem: string };
+  /**
+   * Calls the listener when a cluster stops answering, and not again before that cluster has answered. A `Cluster` lacks
+   * this method if it serves saved or simulated objects.
+   */
+  onOutage?(listener: (outage: Outage) => void): void;
   /** Invalidates cached discovery and schemas. */
   refresh(): void;
   dispose(): void;

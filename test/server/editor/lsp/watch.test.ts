@@ -1,10 +1,12 @@
 /** A watched object over LSP: relevant watch events reach the editor, and no others. */
 import type { ServerResponse } from "node:http";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
+import { refreshNotification } from "../../../../shared/messages.ts";
 import { type ApiServer, startApiServer } from "../../../support/apiServer.ts";
+import { eventually } from "../../../support/eventually.ts";
 import type { LspClient } from "../../../support/lspClient.ts";
 import { liveObject, manifest, objectPath, uri } from "../../../support/shop.ts";
-import { startWire } from "../../../support/wire.ts";
+import { startWire, type WireOptions } from "../../../support/wire.ts";
 
 const toClose: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -21,18 +23,24 @@ interface Watched {
   readonly stream: Promise<ServerResponse>;
 }
 
-async function start(live: object): Promise<Watched> {
+interface StartOptions extends Pick<WireOptions, "limits"> {
+  /** Set if the live object has no conflict with the file. */
+  readonly isClean?: boolean;
+  readonly hasClock?: boolean;
+}
+
+async function start(live: object, { isClean, hasClock, ...options }: StartOptions = {}): Promise<Watched> {
   const server = await startApiServer();
   toClose.push(() => server.close());
   server.answer(objectPath(), { body: live });
   const stream = new Promise<ServerResponse>((resolve) => server.answer(watchPath, { open: resolve }));
   const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } };
-  const editor = await startWire({ settings, now: Date.now() });
+  const editor = await startWire({ settings, ...options, ...(!hasClock && { now: Date.now() }) });
   toClose.push(() => editor.stop());
   await editor.open(uri, manifest);
   await editor.until(
     () => editor.diagnostics(uri),
-    (found) => found.length === 1,
+    (found) => found.length === (isClean ? 0 : 1),
   );
   return { server, editor, stream };
 }
@@ -137,4 +145,54 @@ test("closing the document ends its watch", async () => {
   await editor.close(uri);
   await ended;
   expect(watch.closed).toBe(true);
+});
+
+test("a read without an answer outdates a watched object, until that is read again", async () => {
+  const { editor, stream, server } = await start(written(1000, 3, true), { isClean: true, limits: { silenceMs: 0 } });
+  const watch = await stream;
+  watch.write(event("ADDED", written(1000, 3, true)));
+  const watchEnded = new Promise((resolve) => watch.on("close", resolve));
+  const waitForIcon = (icon: string) =>
+    editor.until(
+      async () => editor.statuses.get(uri),
+      (status) => status?.icon === icon,
+    );
+  await waitForIcon("unchanged");
+
+  // The read of another object hangs, and is given up when its file closes.
+  server.answer(objectPath(), { delayMs: 600_000 });
+  server.answer(objectPath("other"), { delayMs: 600_000 });
+  const otherUri = `${uri}.other.yaml`;
+  await editor.open(otherUri, manifest.replace("name: web", "name: other"));
+  await eventually(() => expect(server.requests).toContain(objectPath("other")));
+  await editor.close(otherUri);
+  expect((await waitForIcon("unreachable"))?.text).toBe("test doesn't answer");
+  await watchEnded;
+  const hover = await editor.hover(uri, { line: 1, character: 1 });
+  expect(JSON.stringify(hover)).toContain("Possibly outdated");
+
+  server.answer(objectPath(), { body: written(1001, 7, false) });
+  await editor.connection.sendNotification(refreshNotification, {});
+  await waitForIcon("fails");
+});
+
+test("a watched object was read when the cluster last sent something", async () => {
+  vi.useFakeTimers({ toFake: ["Date", "setInterval", "clearInterval"] });
+  toClose.push(async () => void vi.useRealTimers());
+  const { editor, stream } = await start(later(1000, 5), { hasClock: true });
+  const watch = await stream;
+  const waitForHover = (words: string) =>
+    editor.until(
+      async () => JSON.stringify(await editor.hover(uri, { line: 1, character: 1 })),
+      (hover) => hover.includes(words),
+    );
+  watch.write(event("MODIFIED", later(1001, 7)));
+  await editor.until(
+    () => editor.diagnostics(uri),
+    (all) => String(all[0]?.message).includes("replicas to 7"),
+  );
+  vi.advanceTimersByTime(140_000);
+  await waitForHover("read 2 minutes ago");
+  watch.write(event("MODIFIED", later(1002, 8)));
+  await waitForHover("read just now");
 });
