@@ -1,6 +1,7 @@
 /** What makes a list item the same item after an edit, where no schema says so. */
 
-import { isList, isMap, type Value } from "../fieldpath/value.ts";
+import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
+import { getOrCompute, memoize } from "../util/collections.ts";
 
 /**
  * The keys that say what an item is about, best first: its name, the route that it serves, or what a rule applies to.
@@ -37,10 +38,14 @@ export function findIdentity(item: Value): ItemIdentity | undefined {
   return undefined;
 }
 
+/** An identity may be a list of thousands, such as a rule's address ranges, and each sentence about its item asks. */
+const getValuesByPlace = memoize((_: ValueList) => new Map<string, readonly IdentityValue[]>());
+
 /** Lists the scalars of a value without its qualifiers, in an order that does not depend on the order of its keys. */
 export function listIdentityValues(value: Value | undefined, place = ""): readonly IdentityValue[] {
   if (value === undefined || value === null) return [];
-  if (isList(value)) return value.flatMap((item) => listIdentityValues(item, place));
+  if (isList(value))
+    return getOrCompute(getValuesByPlace(value), place, () => value.flatMap((item) => listIdentityValues(item, place)));
   if (!isMap(value)) return [{ place, value }];
   return [...value.keys()]
     .filter((key) => !qualifierKeys.has(key))

@@ -8,8 +8,17 @@
 
 import { equalValues, isSubsetOf } from "../fieldpath/compare.ts";
 import { printJson, sortKeysRecursively } from "../fieldpath/json.ts";
-import { hasChildren, isCollection, isList, isMap, type Value, type ValueList, valueAt } from "../fieldpath/value.ts";
-import { binarySearch, groupBy, groupByEachKey } from "../util/collections.ts";
+import {
+  hasChildren,
+  isCollection,
+  isList,
+  isMap,
+  type Value,
+  type ValueList,
+  type ValueMap,
+  valueAt,
+} from "../fieldpath/value.ts";
+import { binarySearch, groupBy, groupByEachKey, memoize } from "../util/collections.ts";
 import { findIdentity } from "./itemIdentity.ts";
 import { isMultiLineText } from "./lines.ts";
 
@@ -72,6 +81,11 @@ export function pairEqualItems(
   }
   if (pairs.size === Math.min(items.length, others.length)) return pairs;
   const openOthers = [...others.entries()].filter(([index]) => !taken.has(index));
+  const [onlyOther] = openOthers;
+  if (onlyOther !== undefined && openOthers.length === 1) {
+    const index = items.findIndex((item, at) => !pairs.has(at) && equalValues(item, onlyOther[1]));
+    return index < 0 ? pairs : pairs.set(index, onlyOther[0]);
+  }
   const othersByContent = groupBy(openOthers.reverse(), ([, other]) => printContent(other));
   for (const [index, item] of items.entries()) {
     const otherIndex = pairs.has(index) ? undefined : othersByContent.get(printContent(item))?.pop()?.[0];
@@ -82,26 +96,43 @@ export function pairEqualItems(
 
 /** A text that is the same for equal values. */
 export function printContent(value: Value): string {
-  return printJson(sortKeysRecursively(value));
+  return isCollection(value) ? printCollection(value) : printJson(value);
+}
+
+/** Memoized, since one analysis pairs the same lists several times, and a keystroke edits one. */
+const printCollection = memoize((value: ValueMap | ValueList) => printJson(sortKeysRecursively(value)));
+
+interface Identity {
+  readonly key: string;
+  readonly tokens: ReadonlySet<string>;
 }
 
 interface Profile {
   readonly index: number;
   readonly item: Value;
-  readonly identity: { readonly key: string; readonly tokens: ReadonlySet<string> } | undefined;
-  /** Each scalar with the keys that lead to it, or each line of a text. */
-  readonly leaves: ReadonlySet<string>;
+  readonly identity: Identity | undefined;
 }
 
 function buildProfile(index: number, item: Value, mergeKeys: readonly string[]): Profile {
-  const leaves = new Set(isMultiLineText(item) ? item.split("\n").filter(Boolean) : listLeaves(item));
   const keyValues = mergeKeys.map((key) => valueAt(item, key));
   if (keyValues.length > 0 && keyValues.every((value) => value !== undefined))
-    return { index, item, leaves, identity: { key: "", tokens: new Set([printJson(keyValues)]) } };
+    return { index, item, identity: { key: "", tokens: new Set([printJson(keyValues)]) } };
+  return { index, item, identity: isMap(item) ? identifyMap(item) : identify(item) };
+}
+
+function identify(item: Value): Identity | undefined {
   const identity = findIdentity(item);
   const tokens = new Set(identity?.values.map(({ place, value }) => `${place}:${printJson(value)}`));
-  return { index, item, leaves, identity: identity && { key: identity.key, tokens } };
+  return identity && { key: identity.key, tokens };
 }
+
+const identifyMap = memoize<ValueMap, Identity | undefined>(identify);
+
+/** Each scalar with the keys that lead to it, or each line of a text. A large item is often paired without them. */
+const getLeaves = memoize(
+  ({ item }: Profile): ReadonlySet<string> =>
+    new Set(isMultiLineText(item) ? item.split("\n").filter(Boolean) : listLeaves(item)),
+);
 
 /** Each scalar of a value with the keys that lead to it, and without its positions in lists. */
 export function listLeaves(value: Value, place = ""): readonly string[] {
@@ -116,8 +147,6 @@ interface Match {
   readonly profile: Profile;
   readonly other: Profile;
   readonly rank: number;
-  /** The share of their leaves that both items have, from 0 to 1. */
-  readonly similarity: number;
 }
 
 /** An item's counterparts are searched by this many of its identity's values, and of its rarest leaves. */
@@ -128,7 +157,33 @@ const searchRadius = 8;
 
 /** Lists the pairs that may be one item, best first. */
 function listMatches(profiles: readonly Profile[], others: readonly Profile[]): readonly Match[] {
-  const othersByToken = groupByEachKey(others, ({ identity, leaves }) => [...(identity?.tokens ?? []), ...leaves]);
+  const listCandidates = profiles.length * others.length === 1 ? searchOneItem(others) : searchByToken(others);
+  const matches = profiles.flatMap((profile) =>
+    listCandidates(profile).flatMap((other) => rateMatch(profile, other) ?? []),
+  );
+  const getDistance = ({ profile, other }: Match): number => Math.abs(profile.index - other.index);
+  const getSimilarity = memoize(({ profile, other }: Match) => compareLeaves(profile, other).similarity);
+  return matches.sort(
+    (a, b) =>
+      a.rank - b.rank ||
+      getSimilarity(b) - getSimilarity(a) ||
+      getDistance(a) - getDistance(b) ||
+      a.profile.index - b.profile.index ||
+      a.other.index - b.other.index,
+  );
+}
+
+/** Finds the items that share a value of their identity, or a leaf, with an item. */
+type Search = (profile: Profile) => readonly Profile[];
+
+/** Most edits change one item of a list, which may be most of its object. It needs no index. */
+function searchOneItem(others: readonly Profile[]): Search {
+  return (profile) =>
+    others.filter((other) => sharesIdentity(profile, other) || compareLeaves(profile, other).sharedCount > 0);
+}
+
+function searchByToken(others: readonly Profile[]): Search {
+  const othersByToken = groupByEachKey(others, (other) => [...(other.identity?.tokens ?? []), ...getLeaves(other)]);
   const selectRarest = (tokens: Iterable<string>): readonly (readonly Profile[])[] =>
     [...tokens]
       .sort()
@@ -136,33 +191,35 @@ function listMatches(profiles: readonly Profile[], others: readonly Profile[]): 
       .filter((holders) => holders.length > 0)
       .sort((a, b) => a.length - b.length)
       .slice(0, maxSearchedTokens);
-  const matches = profiles.flatMap((profile) => {
-    const groups = [...selectRarest(profile.identity?.tokens ?? []), ...selectRarest(profile.leaves)];
+  return (profile) => {
+    const groups = [...selectRarest(profile.identity?.tokens ?? []), ...selectRarest(getLeaves(profile))];
     const candidates = groups.flatMap((holders) => {
       const position = binarySearch(0, holders.length, (at) => (holders[at]?.index ?? 0) >= profile.index);
       return holders.slice(Math.max(0, position - searchRadius), position + searchRadius);
     });
-    return [...new Set(candidates)].flatMap((other) => rateMatch(profile, other) ?? []);
-  });
-  const getDistance = ({ profile, other }: Match): number => Math.abs(profile.index - other.index);
-  return matches.sort(
-    (a, b) =>
-      a.rank - b.rank ||
-      b.similarity - a.similarity ||
-      getDistance(a) - getDistance(b) ||
-      a.profile.index - b.profile.index ||
-      a.other.index - b.other.index,
-  );
+    return [...new Set(candidates)];
+  };
+}
+
+function sharesIdentity({ identity }: Profile, other: Profile): boolean {
+  const otherTokens = other.identity?.tokens;
+  for (const token of identity?.tokens ?? []) if (otherTokens?.has(token)) return true;
+  return false;
+}
+
+/** `similarity` is the share of their leaves that both items have, from 0 to 1. */
+function compareLeaves(profile: Profile, other: Profile): Readonly<Record<"sharedCount" | "similarity", number>> {
+  const sharedCount = countShared(getLeaves(profile), getLeaves(other));
+  return { sharedCount, similarity: (2 * sharedCount) / (getLeaves(profile).size + getLeaves(other).size) };
 }
 
 function rateMatch(profile: Profile, other: Profile): Match | undefined {
-  const sharedCount = countShared(profile.leaves, other.leaves);
-  const similarity = (2 * sharedCount) / (profile.leaves.size + other.leaves.size);
-  const match = { profile, other, similarity };
+  const match = { profile, other };
   if (isSubsetOf(profile.item, other.item)) return { ...match, rank: ranks.gainedFields };
   const { identity } = profile;
   if (identity !== undefined && identity.key === other.identity?.key)
-    return countShared(identity.tokens, other.identity.tokens) > 0 ? { ...match, rank: ranks.sameIdentity } : undefined;
+    return sharesIdentity(profile, other) ? { ...match, rank: ranks.sameIdentity } : undefined;
+  const { sharedCount, similarity } = compareLeaves(profile, other);
   const isSimilar =
     similarity >= 0.5 ||
     isSubsetOf(other.item, profile.item) ||
@@ -172,9 +229,10 @@ function rateMatch(profile: Profile, other: Profile): Match | undefined {
 }
 
 /** Whether `filled` has all keys of an item and most of its values. A webhook's defaults may far outnumber those. */
-function isEditedAndFilledIn({ item, leaves }: Profile, { item: filled }: Profile, sharedCount: number): boolean {
+function isEditedAndFilledIn(profile: Profile, { item: filled }: Profile, sharedCount: number): boolean {
+  const { item } = profile;
   if (!isMap(item) || !isMap(filled) || filled.size <= item.size) return false;
-  return 2 * sharedCount > leaves.size && [...item.keys()].every((key) => filled.has(key));
+  return 2 * sharedCount > getLeaves(profile).size && [...item.keys()].every((key) => filled.has(key));
 }
 
 function countShared(tokens: ReadonlySet<string>, otherTokens: ReadonlySet<string>): number {

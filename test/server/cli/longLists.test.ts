@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import { cli } from "../../support/cli.ts";
+import { countCalls } from "../../support/countCalls.ts";
+import { repositoryWith } from "../../support/repository.ts";
+
+function printPolicy(cidrs: readonly string[], metadata: object = {}): string {
+  return JSON.stringify({
+    apiVersion: "networking.k8s.io/v1",
+    kind: "NetworkPolicy",
+    metadata: { name: "p", namespace: "shop", ...metadata },
+    spec: {
+      podSelector: {},
+      policyTypes: ["Ingress"],
+      ingress: [{ from: cidrs.map((cidr) => ({ ipBlock: { cidr } })) }],
+    },
+  });
+}
+
+/** Both the cluster and the file have gained a range since the last apply. */
+async function countComparisons(rangeCount: number): Promise<number> {
+  const ranges = Array.from({ length: rangeCount }, (_, index) => `10.0.${index}.0/24`);
+  const entry = { apiVersion: "networking.k8s.io/v1", fieldsType: "FieldsV1" };
+  const live = printPolicy([...ranges, "192.0.2.0/24"], {
+    annotations: { "kubectl.kubernetes.io/last-applied-configuration": printPolicy(ranges) },
+    managedFields: [
+      { ...entry, manager: "kubectl-edit", operation: "Update", fieldsV1: { "f:spec": { "f:ingress": {} } } },
+    ],
+  });
+  const { root } = repositoryWith({ "app.json": printPolicy([...ranges, "198.51.100.0/24"]), "live.json": live });
+  return countCalls("equalValues", async () => {
+    const { stdout } = await cli("resolve -f app.json --live live.json -o json", { cwd: root });
+    expect(stdout).toContain('"merge"');
+  });
+}
+
+test("ten times the ranges of a policy take about ten times the comparisons", async () => {
+  expect(await countComparisons(200)).toBeLessThan(12 * (await countComparisons(20)));
+});
