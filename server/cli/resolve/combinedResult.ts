@@ -7,7 +7,6 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { joinChanges } from "../../applyPlan/edits/public.ts";
@@ -20,7 +19,6 @@ import type { PlanRun } from "../model.ts";
 import { formatProse } from "../plan/layout.ts";
 import { formatSection, pointToVerbose } from "../plan/rowLines.ts";
 import { toJsonKey, toJsonManager } from "../reports/jsonReport.ts";
-import { createRepeatCounter } from "../reports/repeatedCommands.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { failsApply, findSuppressedConflict, listDisputedFields } from "./choices.ts";
@@ -29,8 +27,8 @@ import { findDeferral } from "./deferral.ts";
 import { describeUnacceptedObjects, listDryRuns } from "./dryRuns.ts";
 import { toJsonHunk } from "./hunkJson.ts";
 import { describeOpenFields } from "./openFields.ts";
-import { referToFirstCopies } from "./repeatedParts.ts";
-import { toJsonPreview, toJsonResolution } from "./resolutionJson.ts";
+import { listJsonResolutions } from "./repeatedParts.ts";
+import { toJsonPreview } from "./resolutionJson.ts";
 import { describeLeftOutField, findLineNumber, type ResolveTextOptions } from "./resolutionText.ts";
 import { judgeResult, listObjectWarnings, type Verdict } from "./verdict.ts";
 
@@ -173,7 +171,7 @@ export function buildResultJson(
 ): object {
   const { fields, openFields, preview, problem, verdict } = result;
   const dryRuns = listDryRuns(plans).map((report) => ({ ...report, object: toJsonKey(report.object) }));
-  const countRepeat = createRepeatCounter<KeyPath>();
+  const resolutions = listJsonResolutions(fields, getFileName);
   return {
     fields: fields.map(({ id, plan, finding, dispute }, fieldIndex) => ({
       id,
@@ -189,13 +187,7 @@ export function buildResultJson(
       hunks: dispute.hunks.map(toJsonHunk),
       chosen: dispute.chosen ?? null,
       ...(dispute.restoration && { restoringCommand: dispute.restoration.line }),
-      resolutions: dispute.resolutions.map((resolution, index) =>
-        referToFirstCopies(
-          toJsonResolution(resolution, getFileName),
-          ["fields", fieldIndex, "resolutions", index],
-          countRepeat,
-        ),
-      ),
+      resolutions: resolutions[fieldIndex],
     })),
     ...toJsonPreview(preview, getFileName),
     deletions: listDeletions(plans).map(({ object }) => toJsonKey(object)),

@@ -29,17 +29,20 @@ async function listFindings(keyCount: number): Promise<JsonReport["findings"]> {
   return JSON.parse(await printReport("check", keyCount)).findings;
 }
 
-test("each of a few findings has its command", async () => {
-  expect((await listFindings(3)).map(({ command }) => command?.slice(0, 13))).toEqual(Array(3).fill("kubectl patch"));
+test.each([2, 100])("%i findings share one copy of their patch", async (keyCount) => {
+  const [first, ...others] = await listFindings(keyCount);
+  expect(first?.command).toMatch(/^kubectl patch/);
+  expect(others.map(({ command, sameCommandAs }) => command ?? sameCommandAs)).toEqual(Array(keyCount - 1).fill(0));
 });
 
-test("hundreds of findings point to the first copy of their one patch", async () => {
-  const findings = await listFindings(400);
-  const copies = findings.filter(({ command }) => command !== undefined);
-  expect(JSON.stringify(findings).length).toBeLessThan(3_000_000);
-  expect(new Set(findings.slice(copies.length).map(({ sameCommandAs }) => sameCommandAs))).toEqual(new Set([0]));
-});
-
-test("each of a few fields of resolve has its command and consequences", async () => {
-  expect(await printReport("resolve", 3)).not.toMatch(/commandAt|consequencesAt/);
+test("resolve prints as much for each of many fields as for each of a few", async () => {
+  const few = await printReport("resolve", 20);
+  const many = await printReport("resolve", 60);
+  expect(many.length).toBeLessThan(3.1 * few.length);
+  const report = JSON.parse(many);
+  const findLast = (wanted: string) =>
+    report.fields.at(-1).resolutions.find(({ intent }: { intent: string }) => intent === wanted);
+  const { commandAt } = findLast("take-over").steps[0];
+  expect(commandAt.reduce((at: never, key: string) => at[key], report)).toMatch(/^kubectl patch/);
+  expect(findLast("keep-mine").consequences).toMatchObject([{ path: report.fields.at(-1).path }]);
 });
