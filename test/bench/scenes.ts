@@ -200,8 +200,24 @@ export function createGivenScene(text: string): Scene {
   return toManifestScene(`${text}\n${conflict}`, change, typesAfter ?? "contested: fil", "contested: f");
 }
 
+interface Shape {
+  readonly usualSize: number;
+  create(size: number): Scene;
+}
+
+type ShapeName =
+  | "objects"
+  | "items"
+  | "keys"
+  | "variables"
+  | "conflicts"
+  | "values"
+  | "templates"
+  | "overlays"
+  | "fields";
+
 /** What grows, with its usual size. */
-export const shapes = {
+export const shapes: Readonly<Record<ShapeName, Shape>> = {
   objects: { usualSize: 50, create: createObjects },
   items: { usualSize: 200, create: createListItems },
   keys: { usualSize: 200, create: (size: number) => createKeys(size) },
@@ -211,4 +227,4 @@ export const shapes = {
   templates: { usualSize: 10, create: createTemplates },
   overlays: { usualSize: 5, create: createOverlays },
   fields: { usualSize: 300, create: createCrdFields },
-} as const;
+};

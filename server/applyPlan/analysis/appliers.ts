@@ -45,6 +45,8 @@ export interface ApplierResolver {
   consultNeighbours(file: OpenFile, outcomes: readonly (ObjectOutcome | undefined)[]): Promise<void>;
   /** Call on save: drops cached appliers of objects that the file no longer contains. */
   forgetRemovedObjects(file: OpenFile): void;
+  /** Drops the cached applier of an object whose saved text has been replaced. */
+  forgetObject(file: OpenFile, id: VersionedId): void;
   /** Call on close. The file's vote is kept while its folder has open files, so that their results don't change. */
   onFileClosed(file: OpenFile, openFiles: readonly OpenFile[]): void;
   /** Removes the vote of a file that no longer exists. */
@@ -220,6 +222,7 @@ export function createApplierResolver(sources: SessionSources, placements: Place
       const declaredIds = new Set(documentCache.listSummaries([...file.savedParts, ...file.parts]).map(({ id }) => id));
       for (const id of getInferenceCache(file).keys()) if (!declaredIds.has(id)) getInferenceCache(file).delete(id);
     },
+    forgetObject: (file, id) => void getInferenceCache(file).delete(id),
     onFileClosed(file, openFiles) {
       closedFiles.add(file);
       forgetNeighbours(file.uri);

@@ -252,6 +252,20 @@ export class OpenFile implements FileConfig {
     this.fileDirectivesInput.set(readFileDirectives(text));
   }
 
+  /**
+   * Takes a text as if the file had been opened with it. What was derived from the saved version of an unchanged
+   * document stays valid.
+   */
+  reopen(text: string): void {
+    if (text === this.text) return;
+    const documents = splitIntoDocuments(text, this.parts, false);
+    Object.assign(this.savedVersionsInput.get(), { documents, earlierVersions: [documents] });
+    this.parts = documents;
+    this.text = text;
+    this.version++;
+    this.fileDirectivesInput.set(readFileDirectives(text));
+  }
+
   /** Records a save. The history keeps the version at opening and the last few saves. */
   save(): void {
     const [openedVersion = this.parts, ...savedVersions] = this.earlierParts;
@@ -279,7 +293,7 @@ export function findDocumentAt({ parts }: OpenFile, offset: number): YamlDocumen
   return parts[binarySearch(1, parts.length, (index) => (parts[index]?.start ?? 0) > offset) - 1];
 }
 
-/** Splits a text into documents, reusing the unchanged ones at its start and end. */
+/** Splits a text into documents, reusing the unchanged ones at its start and end, and those that kept their place. */
 export function splitIntoDocuments(
   text: string,
   previousDocuments: readonly YamlDocument[],
@@ -299,17 +313,22 @@ export function splitIntoDocuments(
     isUnchanged(previousDocuments.at(-1 - commonSuffixCount), startOffsets.length - 1 - commonSuffixCount)
   )
     commonSuffixCount++;
+  const hasSameCount = previousDocuments.length === startOffsets.length;
   return startOffsets.map((start, index) => {
     const reusedDocument =
-      index < commonPrefixCount
+      index < commonPrefixCount || (hasSameCount && isUnchanged(previousDocuments[index], index))
         ? previousDocuments[index]
         : index >= startOffsets.length - commonSuffixCount
           ? previousDocuments[index - startOffsets.length + previousDocuments.length]
           : undefined;
     if (reusedDocument === undefined) {
       const slice = text.slice(start, startOffsets[index + 1]);
-      const newDocument: YamlDocument = { start, text: isEdited ? copyText(slice) : slice, isEdited };
-      const previousDocument = previousDocuments.length === startOffsets.length ? previousDocuments[index] : undefined;
+      const newDocument: YamlDocument = {
+        start,
+        text: previousDocuments.length > 0 || isEdited ? copyText(slice) : slice,
+        isEdited,
+      };
+      const previousDocument = hasSameCount && isEdited ? previousDocuments[index] : undefined;
       // Skip versions that were never parsed, or every keystroke's text would stay in memory.
       if (previousDocument !== undefined)
         newDocument.previousVersion =

@@ -44,6 +44,7 @@ export async function fetchPodPolicies(
       // never looked up in the first place.
       const answer = live.stored(file.target, summary.key);
       if (!("source" in answer || ("state" in answer && summary.hook !== undefined))) continue;
+      if (file.parts.length > 1) await analysis.yieldIfDue(file);
       if (analysis.getDocumentAnalysis(file, document).outcomes[index]?.verdict === "unchanged") continue;
       const snapshot = analysis.getSnapshots(file, document)[index];
       const workload = snapshot && findWorkloadWithNewPods(snapshot);

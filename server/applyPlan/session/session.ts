@@ -29,10 +29,11 @@ import { createQueryContext, type QueryContext } from "../queries/context.ts";
 import { createUnitQueries } from "../queries/unitQueries.ts";
 import { createDryRuns, type DryRuns } from "../queries/verifications.ts";
 import type { OwnershipService } from "../types/service.ts";
-import type { ObjectQueries, SessionHost, SessionOptions, UnitPlanner } from "../types/session.ts";
+import type { ObjectQueries, PlanningSession, SessionHost, SessionOptions } from "../types/session.ts";
 import { createOpenUnitPlacer } from "./placeOpenUnits.ts";
 import { createPollScheduler, maxLiveAgeMs, type PollScheduler } from "./pollScheduler.ts";
 import { createRefresher, evictUnusedObjects, type Refresher } from "./refresher.ts";
+import { updateTexts } from "./updateTexts.ts";
 
 interface SessionParts extends AnalyzedFiles, Pick<SessionHost, "filesChanged"> {
   readonly refresher: Refresher;
@@ -41,7 +42,7 @@ interface SessionParts extends AnalyzedFiles, Pick<SessionHost, "filesChanged"> 
   readonly verifications: DryRuns;
 }
 
-export interface UnitSession extends SessionHost, UnitPlanner, ObjectQueries {
+export interface UnitSession extends SessionHost, PlanningSession, ObjectQueries {
   /** The context on which the editor builds its own queries. A batch run does not use it. */
   readonly queryContext: QueryContext;
 }
@@ -132,6 +133,11 @@ export function createUnitSession(options: SessionOptions): UnitSession {
       const { uri } = builds.openPrerenderedBuild(rendered, isWanted);
       refresher.scan([]);
       return uri;
+    },
+    update(subject) {
+      if (!updateTexts(analyzedFiles, subject)) return false;
+      refresher.scan([]);
+      return true;
     },
     listLiveObjects: (file, resource) =>
       objectLists.listAccessibleObjects(targets.resolve(file, disk.getRules(file)), resource),

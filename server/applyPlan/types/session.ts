@@ -39,7 +39,7 @@ import type { FileFix } from "./findings.ts";
 import type { Plan, PredictedUnit } from "./plan.ts";
 import type { PlannedObject, ReadableHelmRelease } from "./plannedObject.ts";
 import type { PlanOptions } from "./planOptions.ts";
-import type { OwnershipService } from "./service.ts";
+import type { InputFileText, OwnershipService } from "./service.ts";
 
 /** A file to open. Its initial text counts as saved. */
 export interface SourceFile {
@@ -195,7 +195,19 @@ export interface ProposalLink {
 }
 
 /** The short-lived session in which a service plans a unit. */
-export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "dispose"> {}
+export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "dispose"> {
+  /**
+   * Replaces the texts that the session has planned, so that the next plan analyzes only the edited objects. Returns
+   * false if an edit reaches further, as when an object is added or renamed. The session is then of no more use.
+   */
+  update(subject: SessionSubject): boolean;
+}
+
+/** What one session plans: manifests as they are written, and the wanted objects of a rendering. */
+export interface SessionSubject {
+  readonly inputs: readonly InputFileText[];
+  readonly build?: { readonly rendered: RenderedUnit; isWanted(object: RenderedObject): boolean };
+}
 
 /** Tells a session what has changed. */
 export interface SessionHost {
@@ -335,7 +347,8 @@ export interface LocatedLens {
 }
 
 export type LensStep = { readonly title: string } & (
-  | { readonly runs: "menu" | "releases" | "connect" | "toolSettings" }
+  | { readonly runs: "menu" | "releases" | "connect" }
+  | { readonly runs: "toolSettings"; readonly setting: string }
   | ({ readonly runs: "useProposal" } & ProposalLink)
   /** Runs "Remove Fields I Don't Own" on the unit with this ID or, without `unit`, on the file that shows the lens. */
   | { readonly runs: "removeUnowned"; readonly unit?: string }

@@ -12,12 +12,12 @@
  *   did not show.
  * - The indexes (`keptWorkspace.ts`) and the predictions outlive a plan. With up to 5,000 inputs, the indexes are read
  *   before the first edit. Git, not file events, tells which of them an edit outdates.
+ * - While the user types in one file, each unit keeps its session, so only the edited objects are analyzed again.
  * - Live objects are kept for 30 s, or until any read or watch finds another answer or none (`liveReads.ts`).
+ *   After that, they are kept if the same reads get the same answers (`repeatedReads.ts`).
  */
 
 import path from "node:path";
-import { splitDocuments } from "../../../shared/manifest/documents.ts";
-import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { getVerdict } from "../../applyPlan/plan/public.ts";
 import type { FileFinding, LocatedLens } from "../../applyPlan/types/public.ts";
@@ -70,11 +70,9 @@ const firstVerdictMs = 1_000;
 
 export function withChanges(session: Session, getOptions: () => WorkspaceOptions, liveReads: LiveReads): Session {
   const filesByUri = new Map<string, FollowedFile>();
-  let editedText = "";
+  let editedUri = "";
   const tracker = createChangeTracker({
-    isHalfTyped: () =>
-      !editedText.includes("{{") &&
-      splitDocuments(editedText).some(({ text }) => parseDocument(text).kind === "broken"),
+    isHalfTyped: () => session.isHalfTyped(editedUri),
     getOptions,
     liveReads,
     listOpenTexts: () => new Map([...filesByUri.values()].map(({ file, text }) => [file, text])),
@@ -280,7 +278,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       const followed = filesByUri.get(uri);
       if (followed === undefined) return;
       Object.assign(followed, { text, version });
-      editedText = text;
+      editedUri = uri;
       store.check.onEdit(followed.file);
       tracker.invalidate("edit");
       store.unsavedFiles.setText(followed.file, text);

@@ -5,6 +5,7 @@ import type { OwnershipService, Plan, PlanOptions, PredictionCache } from "../..
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin, type ResolvedProjectConfig, type Revision, toMountPath } from "../../io/files/public.ts";
 import {
+  createKeptSessions,
   createOwnershipService,
   createPredictionCache,
   type WorkspaceOptions,
@@ -31,6 +32,7 @@ import {
 } from "./changedTexts.ts";
 import { type ClusterFailures, createClusterFailures } from "./clusterFailures.ts";
 import { addSupplements, findSupplements, hasCheckedObject, mayHideChange } from "./fallback.ts";
+import { maxRenewedAgeMs } from "./liveReads.ts";
 import type { ChangesQueries, RepositoryComparison } from "./model.ts";
 import { markOldProblems } from "./oldProblems.ts";
 import { analyzeInSlices, classifyInSlices, yieldToTyping } from "./yielding.ts";
@@ -87,6 +89,11 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
   let baseline: Baseline | undefined;
   let onDisk: { readonly base: ChangeBase; readonly revision: Revision; readonly unsavedNames: string } | undefined;
   const predictions = new Map<BaselineKind, { readonly cache: PredictionCache; readonly scope: string }>();
+  const sessionsByReference = { cluster: createKeptSessions(), base: createKeptSessions() };
+  /** Set while one unsaved file is all that changes from plan to plan. Only then are sessions kept. */
+  let typedFile: string | undefined;
+  /** Frees the sessions once their live objects cannot be renewed any more. */
+  const typingPause = setTimeout(dropSessions, maxRenewedAgeMs).unref();
   /** The reads that failed while the cached predictions were made. */
   let failures: ClusterFailures | undefined;
   /**
@@ -105,8 +112,21 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     last = undefined;
   }
 
+  function dropSessions(): void {
+    for (const sessions of Object.values(sessionsByReference)) sessions.clear();
+  }
+
+  /** A session has read the other files and the Git history once, and knows whether its file is saved. */
+  function followTyping([file = "", otherFile]: readonly string[], unsavedTexts: TextsByPath): void {
+    const nextFile = otherFile === undefined && unsavedTexts.has(file) ? file : undefined;
+    if (nextFile !== typedFile) dropSessions();
+    typedFile = nextFile;
+    typingPause.refresh();
+  }
+
   function forgetPredictions(isOnlyCluster: boolean): void {
     predictions.clear();
+    dropSessions();
     isLastValid = false;
     // Remember a known outage if the only reason for this call is that cached live objects have expired. The background
     // retries will notice when the outage ends.
@@ -170,6 +190,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       request.onOutdated();
       forgetLast();
       baseline.states = states;
+      followTyping(touchedFiles, unsavedTexts);
       for (const { cache } of predictions.values()) cache.invalidate(touchedFiles);
       const isManifest = (file: string): boolean =>
         changedTexts.has(file) &&
@@ -275,6 +296,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     const service = createOwnershipService(yieldToTyping(head, signal), {
       ...options,
       ...(isSimulated && simulation),
+      keptSessions: sessionsByReference[reference],
       openRevisionWorkspace: () => yieldToTyping(base, signal),
     });
     cleanUps.push(service.dispose);
@@ -295,6 +317,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     const kept = predictions.get(reference);
     const cache = kept?.scope === scope ? kept.cache : createPredictionCache();
     predictions.set(reference, { scope, cache });
+    if (kept?.cache !== cache) sessionsByReference[reference].clear();
     async function analyze(planOptions: PlanOptions, onlyUnitId?: string): Promise<readonly Plan[]> {
       renderFor(sides.baseline, reference);
       const plans: Plan[] = [];
@@ -310,7 +333,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     }
     // Cancel only between units. Passing the signal would also cut predictions short, and those could not be cached.
     const plans = await markOldProblems(
-      await analyze({ onProgress: () => signal.throwIfAborted() }),
+      await analyze({ keepsSessions: typedFile !== undefined, onProgress: () => signal.throwIfAborted() }),
       opened,
       service,
       cache,
@@ -355,6 +378,8 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     forgetPredictions,
     dispose() {
       forgetLast();
+      dropSessions();
+      clearTimeout(typingPause);
       onDisk?.revision.close();
     },
   };

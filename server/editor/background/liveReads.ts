@@ -7,6 +7,7 @@ import { getClusterObjectId } from "../../applyPlan/openFiles/public.ts";
 import type { SharedDryRuns } from "../../applyPlan/types/public.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { createRepeatedReads } from "./repeatedReads.ts";
 
 export interface LiveReads {
   /** A new answer to a dry run counts as a change in the cluster. */
@@ -19,6 +20,8 @@ export interface LiveReads {
   record(cluster: Cluster): Cluster;
   /** Watches the first few of these objects, in place of those watched before. */
   watch(keys: readonly ObjectKey[]): void;
+  /** If the answers are too old for another plan, repeats their reads, and renews them if none has changed. */
+  renew(): Promise<void>;
   /** Clears the answers if they are too old for another plan, and returns whether it did. */
   expire(): boolean;
   clear(): void;
@@ -35,6 +38,8 @@ interface Read {
 }
 
 const maxAgeMs = 30_000;
+/** A plan also depends on the time at which it was made, as in "3 hours ago". */
+export const maxRenewedAgeMs = 300_000;
 /** The limit is low because the open files need most of the connection's watches. */
 const maxWatches = 8;
 
@@ -42,7 +47,9 @@ export function createLiveReads(now: () => number): LiveReads {
   const readsByRequest = new Map<string, Read>();
   const digestsByObject = new Map<string, string>();
   const stopsByRequest = new Map<string, () => void>();
+  let repeatedReads = createRepeatedReads();
   let startedAt = now();
+  let renewedAt = startedAt;
   let listener = (): void => undefined;
   const outageListeners: (() => void)[] = [];
 
@@ -55,7 +62,9 @@ export function createLiveReads(now: () => number): LiveReads {
   function clear(): void {
     readsByRequest.clear();
     digestsByObject.clear();
+    repeatedReads = createRepeatedReads();
     startedAt = now();
+    renewedAt = startedAt;
   }
 
   return {
@@ -76,19 +85,22 @@ export function createLiveReads(now: () => number): LiveReads {
           cluster.watch(target, key, { ...watcher, onAnswer: (answer) => watcher.onAnswer(compare(key, answer)) }),
       };
     },
-    record: (cluster) => ({
-      ...cluster,
-      async get(target, key, signal) {
-        const request = getClusterObjectId(target, key);
-        const earlierRead = readsByRequest.get(request);
-        if (earlierRead !== undefined) return earlierRead.answer;
-        const answer = await cluster.get(target, key, signal);
-        if (signal.aborted || answer.state === "off") return answer;
-        readsByRequest.set(request, { cluster, target, key, answer });
-        digestsByObject.set(identify(key, answer), digestAnswer(answer));
-        return answer;
-      },
-    }),
+    record(cluster) {
+      const notingCluster = repeatedReads.note(cluster);
+      return {
+        ...notingCluster,
+        async get(target, key, signal) {
+          const request = getClusterObjectId(target, key);
+          const earlierRead = readsByRequest.get(request);
+          if (earlierRead !== undefined) return earlierRead.answer;
+          const answer = await notingCluster.get(target, key, signal);
+          if (signal.aborted || answer.state === "off") return answer;
+          readsByRequest.set(request, { cluster, target, key, answer });
+          digestsByObject.set(identify(key, answer), digestAnswer(answer));
+          return answer;
+        },
+      };
+    },
     watch(keys) {
       const names = keys.slice(0, maxWatches).map(({ kind, name }) => `${kind} ${name}`);
       const reads = new Map(
@@ -98,8 +110,13 @@ export function createLiveReads(now: () => number): LiveReads {
       for (const [request, read] of reads)
         if (!stopsByRequest.has(request)) stopsByRequest.set(request, watchRead(read));
     },
+    async renew() {
+      const askedAt = now();
+      const isDue = askedAt - renewedAt > maxAgeMs && askedAt - startedAt < maxRenewedAgeMs;
+      if (isDue && (await repeatedReads.haveSameAnswers())) renewedAt = askedAt;
+    },
     expire() {
-      const isExpired = now() - startedAt > maxAgeMs;
+      const isExpired = now() - renewedAt > maxAgeMs;
       if (isExpired) clear();
       return isExpired;
     },

@@ -79,7 +79,9 @@ function markOldErrors(
   oldErrors: ReadonlySet<PlanFinding>,
   editedIds: ReadonlySet<string> | undefined,
 ): Plan {
-  const isEdited = ({ object }: PlannedObject): boolean => editedIds?.has(getObjectId(object)) ?? true;
+  // A deleted object has the namespace of the cluster, which its manifest may have left out.
+  const isEdited = ({ object }: PlannedObject): boolean =>
+    [object, { ...object, namespace: undefined }].some((key) => editedIds?.has(getObjectId(key)) ?? true);
   const hasChange =
     editedIds === undefined || plan.objects.some((planned) => planned.action !== "unchanged" && isEdited(planned));
   function mark<F extends PlanFinding>(finding: F, blocksChange: boolean): F {

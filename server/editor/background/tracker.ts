@@ -96,7 +96,8 @@ export function createChangeTracker({
 
   async function planRepositories(signal: AbortSignal): Promise<readonly RepositoryComparison[]> {
     await preparing;
-    // If this run was cancelled during the wait above, return before the flags in `due` are cleared. Otherwise no
+    if (changes.isOutdated && !due.cluster && !due.settings) await liveReads.renew();
+    // If this run was cancelled during the waits above, return before the flags in `due` are cleared. Otherwise no
     // further plan would start.
     if (signal.aborted) return [];
     if (due.settings) closePlanners();

@@ -26,7 +26,15 @@ export interface ContestedFields {
   getOffers(finding: Finding): readonly Offer[];
   /** Like `getOffers`, with the reason if a removal is not among them. */
   describe(finding: Finding): CurrentOffers;
-  tryNow(session: Session, uri: string, finding: ContestedFinding): Promise<TriedField | undefined>;
+  /** Whether a trial of the field's current values has withdrawn no offer. */
+  hasPassed(finding: ContestedFinding): boolean;
+  /** With `isOptional`, the offers of a large object stay untried. */
+  tryNow(
+    session: Session,
+    uri: string,
+    finding: ContestedFinding,
+    isOptional: boolean,
+  ): Promise<TriedField | undefined>;
   /** Simulates the offers of the fields that have no current trial, after a pause in typing. Debounced per file. */
   tryLater(uri: string, findings: readonly ContestedFinding[]): void;
   /** Remembers the conflicts for which the user has accepted "Keep mine", which leaves no trace in the files. */
@@ -71,8 +79,13 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
 
   const getOffers = (finding: Finding): readonly Offer[] => describe(finding).offers;
 
-  async function tryNow(session: Session, uri: string, finding: ContestedFinding): Promise<TriedField | undefined> {
-    const tried = await session.tryField(uri, toFocus(finding));
+  async function tryNow(
+    session: Session,
+    uri: string,
+    finding: ContestedFinding,
+    isOptional: boolean,
+  ): Promise<TriedField | undefined> {
+    const tried = await session.tryField(uri, toFocus(finding), isOptional);
     if (tried === undefined) return undefined;
     const shown = JSON.stringify(getOffers(finding));
     const { offers, removalObstacle, takeTheirsObstacle } = tried;
@@ -96,7 +109,7 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
       // Yield, so that a pending request from the editor is answered first.
       await new Promise((resolve) => setImmediate(resolve));
       if (getVersion(uri) !== version || timersByUri.has(uri)) return;
-      await tryNow(session, uri, finding);
+      await tryNow(session, uri, finding, true);
     }
   }
 
@@ -104,6 +117,11 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
     getOffers,
     describe,
     tryNow,
+    hasPassed(finding) {
+      const known = trialsByField.get(getKey(finding));
+      if (known?.signature !== getSignature(finding)) return false;
+      return finding.contested.offers.every(({ intent }) => known.offers.some((offer) => offer.intent === intent));
+    },
     list: async (session, uri) => (await session.getDiagnostics(uri)).filter(isContestedFinding),
     keep(uri, findings) {
       for (const finding of findings) writesByKeptField.set(getKey(finding), identifyWrites(finding));

@@ -26,7 +26,7 @@ import { findHover } from "./hover.ts";
 import { listLenses } from "./lenses.ts";
 import { listLineOwners } from "./owners.ts";
 import { buildStatusMenu } from "./statusMenu.ts";
-import { findSyntaxError } from "./syntaxError.ts";
+import { findSyntaxError, isHalfTyped } from "./syntaxError.ts";
 import { describeFileStatus } from "./unitStatus.ts";
 
 export function createEditorQueries(context: QueryContext): Omit<EditorQueries, keyof ObjectQueries> {
@@ -44,13 +44,18 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
     getFixAll: (uri, isExplicit, onRefusal) =>
       withFile(uri, undefined, (file) => findFixAll(context, file, isExplicit, onRefusal), true),
     getUnownedFields: (uri, removalOptions) => getUnownedFields(context, uri, removalOptions),
-    tryField: (uri, field) => withFile(uri, undefined, (file) => tryField(context, file, field)),
+    tryField: (uri, field, isOptional) =>
+      withFile(uri, undefined, (file) => tryField(context, file, field, isOptional)),
     compareField: (uri, field) => withFile(uri, undefined, (file) => compareField(context, file, field)),
     getConflictDiff: (uri, finding) => withFile(uri, undefined, (file) => findConflictDiff(context, file, finding)),
     listLiveValues: (uri, findings) => withFile(uri, [], (file) => listLiveValues(context, file, findings)),
     hoverAt: (uri, offset, findShown) => findHover(context, uri, offset, findShown),
     getDiagnostics: (uri) => listDiagnostics(context, uri),
     getSyntaxError: (uri) => withFile(uri, undefined, (file) => findSyntaxError(context, file)),
+    isHalfTyped(uri) {
+      const file = openFiles.get(uri);
+      return file !== undefined && isHalfTyped(context, file);
+    },
     async getRulesProblems(uri) {
       const file = openFiles.get(uri);
       return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];

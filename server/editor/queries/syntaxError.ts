@@ -36,6 +36,15 @@ export function findSyntaxError(
   return input && describeError(file, input, parseBuildInput(input), true);
 }
 
+/** Whether a document that the user has edited is not valid YAML. A template never is. */
+export function isHalfTyped({ sources: { documentCache } }: QueryContext, { text, parts }: OpenFile): boolean {
+  const isBroken = (part: YamlDocument): boolean => {
+    const { kind } = documentCache.summary(part);
+    return (kind === "other" ? parseBuildInput(part).kind : kind) === "broken";
+  };
+  return parts.some((part) => part.isEdited && isBroken(part)) && !text.includes("{{");
+}
+
 function describeError(
   file: OpenFile,
   { start, text }: YamlDocument,

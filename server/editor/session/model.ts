@@ -70,7 +70,7 @@ export interface EditorQueries extends ObjectQueries {
    * Simulates the resolutions of a contested field; undefined if it is no longer contested, or while its file is half
    * typed.
    */
-  tryField(uri: string, field: ReviewFocus): Promise<TriedField | undefined>;
+  tryField(uri: string, field: ReviewFocus, isOptional?: boolean): Promise<TriedField | undefined>;
   compareField(uri: string, field: ReviewFocus): Promise<Omit<FieldComparison, "choices"> | undefined>;
   /** The lines in which the two sides of one of the file's findings differ. */
   getConflictDiff(uri: string, finding: FileFinding): Promise<FieldDiff | undefined>;
@@ -96,6 +96,8 @@ export interface EditorQueries extends ObjectQueries {
   getStatus(uri: string): Promise<StatusBarState | undefined>;
   /** Returns the status bar item's menu for a cursor at `offset`; undefined if the file is not open. */
   menuAt(uri: string, offset: number, findShown?: ShownPlansFinder): Promise<StatusMenu | undefined>;
+  /** Whether an edit has left a file's YAML invalid. */
+  isHalfTyped(uri: string): boolean;
   /** The cluster that a file is compared with, as its kubeconfig describes it. */
   getTarget(uri: string): Promise<TargetClusterResponse>;
 }

@@ -48,7 +48,8 @@ export function createPredictionCache(): PredictionCache {
   };
 }
 
-function printKey(view: unknown): string {
+/** Prints data that may hold maps and big integers, for a comparison. */
+export function printKey(view: unknown): string {
   return JSON.stringify(view, (_, value: unknown) =>
     value instanceof Map ? [...value] : typeof value === "bigint" ? `${value}` : value,
   );

@@ -9,6 +9,7 @@
  */
 
 export { openObjectSession, openOwnershipService } from "./factory.ts";
+export { createKeptSessions } from "./keptSessions.ts";
 export { createOwnershipService } from "./ownershipService.ts";
-export { createPredictionCache } from "./predictionCache.ts";
+export { createPredictionCache, printKey } from "./predictionCache.ts";
 export { openServiceWorkspaces, openWorkspace, type WorkspaceOptions } from "./workspaces.ts";

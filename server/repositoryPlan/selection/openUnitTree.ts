@@ -15,11 +15,13 @@ import { type ApplyUnit, getToolProfile, type NotCheckedReason } from "../../des
 import type { Cluster } from "../../io/cluster/ports.ts";
 import type { HistoryReader, Revision } from "../../io/files/public.ts";
 import { createOtherClusterTest } from "../placement/environments.ts";
+import type { KeptSessions } from "../planner/keptSessions.ts";
 import { createUnitFilesFactory } from "../planner/unitFiles.ts";
 import { selectUnits } from "./selectUnits.ts";
 import type { UnitTree } from "./unitTree.ts";
 
 export interface ServiceOptions extends Omit<SessionOptions, "files" | "renderings"> {
+  readonly keptSessions?: KeptSessions;
   /** Opens this workspace at another Git revision. */
   openRevisionWorkspace(revision: Revision): Workspace;
 }
@@ -84,6 +86,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
       ignores: environment.targets.listActiveIgnores(files.getRules(file)),
     }),
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),
+    keptSessions: options.keptSessions,
     readsReleases: options.readsReleases,
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,

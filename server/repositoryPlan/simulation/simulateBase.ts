@@ -61,7 +61,10 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       const successor = findSuccessor(selection.unit);
       const inputGap = await findUnreadableInput(successor ?? selection.unit);
       const isDropped = droppedIds.has(selection.unit.id) && (successor === undefined || !isAffected(successor));
-      const { applied, children } = await applyUnit(base, selection, inputGap, successor === undefined || isDropped);
+      const isRemoved = successor === undefined || isDropped;
+      const apply = () => applyUnit(base, selection, inputGap, isRemoved);
+      const request = [selection.unit.id, inputGap, isRemoved];
+      const { applied, children } = await (base.keptSessions?.getOrComputeForBase(request, apply) ?? apply());
       appliedById.set(selection.unit.id, applied);
       if (isDropped) for (const { id } of children) droppedIds.add(id);
       return children

@@ -22,13 +22,18 @@ const trialsByDispute = new WeakMap<
   { readonly inputs: readonly unknown[]; readonly result: Promise<ResolvedDispute> }
 >();
 
+/** A trial analyzes its object once for each offer. Beyond this length, that holds up the editor noticeably. */
+const maxOptionalTrialLength = 16 * 1024;
+
 /**
  * Undefined if the field is no longer contested, or while its files are half typed or have changed during the trial.
+ * `isOptional` means that the caller can do without a trial, which it then gets only for an object of a usual size.
  */
 export async function tryField(
   context: QueryContext,
   file: OpenFile,
   focus: ReviewFocus,
+  isOptional = false,
 ): Promise<TriedField | undefined> {
   const { version } = file;
   const found = findFieldDispute(context, file, focus);
@@ -37,6 +42,7 @@ export async function tryField(
   const { scope, located } = target.object;
   const { build } = scope;
   if (located.yamlDocument.lastValidParse != null) return undefined;
+  if (isOptional && located.yamlDocument.text.length > maxOptionalTrialLength) return undefined;
   if (
     build !== undefined &&
     (build.rendering.hasPendingEdits || context.builds.isStaleBuildKeptWhileTyping(build.file))

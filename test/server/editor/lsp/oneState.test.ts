@@ -5,8 +5,9 @@
  *
  * @module-tag kubectl
  */
+import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { visibleDocumentsNotification } from "../../../../shared/messages.ts";
 import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
@@ -15,6 +16,7 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { type EditedRepository, editRepository, joinWrappedLenses } from "../../../support/changes.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { pathWithHelm } from "../../../support/helm.ts";
 import type { Json } from "../../../support/modelCluster.ts";
 import { createPicker } from "../../../support/picker.ts";
 import { type Repository, repositoryWith } from "../../../support/repository.ts";
@@ -26,13 +28,30 @@ import type { WireOptions } from "../../../support/wire.ts";
 
 const names = ["web", "api"] as const;
 const configFile = ".field-ownership.yaml";
-const toFile = (name: string): string => `deploy/${name}.yaml`;
+const toFile = (name: string, folder = "deploy"): string => `${folder}/${name}.yaml`;
 const configs = ["manager: ci", "manager: ops", "namespace: other", "namespace: shop", "partial: true"].map(
   (entry) => `paths:\n- {path: deploy/**, ${entry}}\n`,
 );
-const layouts = {
-  "plain files": {},
-  "an overlay": { "deploy/kustomization.yaml": "resources: [web.yaml, api.yaml]\ncommonAnnotations: {}\n" },
+
+interface HistoryLayout {
+  readonly files: Readonly<Record<string, string>>;
+  /** Where the manifests lie. */
+  readonly folder?: string;
+  /** What each configuration ends with. */
+  readonly entry?: string;
+}
+
+const layouts: Readonly<Record<string, HistoryLayout>> = {
+  "plain files": { files: {} },
+  "an overlay": { files: { "deploy/kustomization.yaml": "resources: [web.yaml, api.yaml]\ncommonAnnotations: {}\n" } },
+  "a chart": {
+    files: {
+      "deploy/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+      "deploy/values.yaml": '{"dns": "Default"}\n',
+    },
+    folder: "deploy/templates",
+    entry: "- {path: deploy/**, release: shop, values: [deploy/values.yaml]}\n",
+  },
 };
 /** Each round plays every kind of event once. */
 const roundCount = isShortRun ? 1 : 2;
@@ -65,9 +84,9 @@ async function readFileSurfaces({ editor, uriOf, getLenses }: EditedRepository, 
   };
 }
 
-async function readSurfaces(workspace: EditedRepository): Promise<object> {
+async function readSurfaces(workspace: EditedRepository, manifests: readonly string[]): Promise<object> {
   const files: object[] = [];
-  for (const name of names) files.push(await readFileSurfaces(workspace, toFile(name)));
+  for (const file of manifests) files.push(await readFileSurfaces(workspace, file));
   return {
     files,
     view: await workspace.getView(),
@@ -86,17 +105,21 @@ async function readFreshSurfaces(
   for (const [file, text] of texts) await fresh.open(file, text);
   const isSettled = (surfaces: object): boolean => !/checking…|reading the live/i.test(JSON.stringify(surfaces));
   await fresh.viewWith("since");
-  for (const name of names) await fresh.getStatus(toFile(name));
-  const surfaces = await fresh.editor.until(() => readSurfaces(fresh), isSettled);
+  const manifests = [...texts.keys()].filter((file) => file !== configFile);
+  for (const file of manifests) await fresh.getStatus(file);
+  const surfaces = await fresh.editor.until(() => readSurfaces(fresh, manifests), isSettled);
   await fresh.stop();
   return surfaces;
 }
 
-async function playHistory(files: Readonly<Record<string, string>>, seed: number): Promise<void> {
+async function playHistory({ files, folder, entry = "" }: HistoryLayout, seed: number): Promise<void> {
+  const toPath = (name: string): string => toFile(name, folder);
+  const manifests = names.map(toPath);
+  if (folder !== undefined) vi.stubEnv("PATH", [pathWithHelm(), process.env.PATH].join(path.delimiter));
   const pick = createPicker(Number(process.env.PROPERTY_SEED ?? 0) + seed);
   const texts = new Map([
-    ...names.map((name) => [toFile(name), printManifest(name)] as const),
-    [configFile, "paths: []\n"],
+    ...names.map((name) => [toPath(name), printManifest(name)] as const),
+    [configFile, entry === "" ? "paths: []\n" : `paths:\n${entry}`],
   ]);
   const savedTexts = new Map(texts);
   const cluster = startWatchedCluster();
@@ -118,7 +141,7 @@ async function playHistory(files: Readonly<Record<string, string>>, seed: number
   }
   const edit = (name: string): Promise<void> =>
     type(
-      toFile(name),
+      toPath(name),
       [3, 4, 5].flatMap((replicas) => [1, 2].map((tag) => printManifest(name, replicas, tag))),
     );
   const scale = (object: Json): void => void Object.assign(object.spec, { replicas: pick([4, 5, 6]) });
@@ -135,26 +158,33 @@ async function playHistory(files: Readonly<Record<string, string>>, seed: number
    * So the manifests are closed during an apply that may take a field back.
    */
   async function apply(name: string): Promise<void> {
-    const closedFiles = namesWrittenByOthers.delete(name) ? names.map(toFile) : [];
+    const closedFiles = namesWrittenByOthers.delete(name) ? manifests : [];
     for (const file of closedFiles) await workspace.close(file);
     if (closedFiles.length > 0) {
       // An overlay's live objects are evicted by the next scan. A manifest's event starts it, and a request waits.
-      await workspace.notify(toFile(name));
+      await workspace.notify(toPath(name));
       await workspace.editor.diagnostics(workspace.uriOf(configFile));
     }
     await workspace.getTree();
-    cluster.apply(savedTexts.get(toFile(name)) ?? "");
+    cluster.apply(savedTexts.get(toPath(name)) ?? "");
     for (const file of closedFiles) await workspace.open(file, texts.get(file));
   }
 
   const events: Readonly<Record<string, (name: string) => unknown>> = {
     edit,
-    "edit and save": (name) => edit(name).then(() => save(toFile(name))),
-    save: (name) => save(toFile(name)),
+    async "go on typing"(name) {
+      for (let count = 0; count < 3; count++) await edit(name).then(() => workspace.viewWith("since"));
+    },
+    "edit and save": (name) => edit(name).then(() => save(toPath(name))),
+    save: (name) => save(toPath(name)),
     apply,
     autoscale: (name) => writeAsOther(name, "kube-controller-manager", scale, "scale"),
     hotfix: (name) => writeAsOther(name, "kubectl-set", setImage),
-    "type the config": () => type(configFile, configs),
+    "type the config": () =>
+      type(
+        configFile,
+        configs.map((config) => config + entry),
+      ),
     "save the config": () => save(configFile),
     "change a setting"() {
       const settings = { ...options.settings, apply: { manager: pick(["auto", "ci", "ops"]) } };
@@ -176,11 +206,11 @@ async function playHistory(files: Readonly<Record<string, string>>, seed: number
       // The server is asked again only when it announces a change. If it never agrees, the assertion shows how.
       const shown = await workspace.editor
         .until(
-          () => readSurfaces(workspace),
+          () => readSurfaces(workspace, manifests),
           (surfaces) => isDeepStrictEqual(surfaces, expected),
           30_000,
         )
-        .catch(() => readSurfaces(workspace).then((late) => ({ ...late, isUnannounced: true })));
+        .catch(() => readSurfaces(workspace, manifests).then((late) => ({ ...late, isUnannounced: true })));
       expect(shown, `after ${history.join(", ")}`).toEqual(expected);
     }
   }
@@ -188,9 +218,9 @@ async function playHistory(files: Readonly<Record<string, string>>, seed: number
 
 const seeds = isShortRun ? [1] : [1, 2, 3];
 
-test.each(Object.entries(layouts).flatMap(([layout, files]) => seeds.map((seed) => [layout, seed, files] as const)))(
+test.each(Object.entries(layouts).flatMap(([name, layout]) => seeds.map((seed) => [name, seed, layout] as const)))(
   "every surface equals that of a fresh server, for %s and seed %i",
-  (_, seed, files) => playHistory(files, seed),
+  (_, seed, layout) => playHistory(layout, seed),
 );
 
 /** An apply as `check` names it, and the prefix that it gives to the objects' names. */

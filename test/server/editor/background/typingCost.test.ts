@@ -1,0 +1,77 @@
+/** What a keystroke costs, with the background plan that follows it. */
+import path from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { editRepository } from "../../../support/changes.ts";
+import { countCalls } from "../../../support/countCalls.ts";
+import { pathWithHelm } from "../../../support/helm.ts";
+import { repositoryWith } from "../../../support/repository.ts";
+import { manifest } from "../../../support/shop.ts";
+import { startWatchedCluster } from "../../../support/watchedCluster.ts";
+
+const names = Array.from({ length: 20 }, (_, index) => `web${index}`);
+const printAll = (firstTag: string): string =>
+  names
+    .map((name, index) =>
+      manifest.replace("name: web", `name: ${name}`).replace("web:1", `web:${index ? 1 : firstTag}`),
+    )
+    .join("---\n");
+const chart = {
+  ".field-ownership.yaml": "paths:\n- {path: app/**, release: app, namespace: shop, values: [app/values.yaml]}\n",
+  "app/Chart.yaml": "apiVersion: v2\nname: app\nversion: 1.0.0\n",
+  "app/values.yaml": '{"dns": "Default", "tag": 100}\n',
+  "app/templates/all.yaml": printAll("{{ .Values.tag }}"),
+};
+
+test.each([
+  ["a manifest, with a cluster", { "all.yaml": printAll("100") }, "all.yaml", true],
+  ["a manifest, without one", { "all.yaml": printAll("100") }, "all.yaml", false],
+  ["a chart's values", chart, "app/values.yaml", false],
+])("typing in %s analyzes only the edited object again", async (_, files, file, isConnected) => {
+  vi.stubEnv("PATH", [pathWithHelm(), process.env.PATH].join(path.delimiter));
+  const cluster = startWatchedCluster();
+  cluster.apply(printAll("100"));
+  const workspace = await editRepository(repositoryWith(files), isConnected ? cluster.wireOptions : {});
+  await workspace.open(file);
+  await workspace.getStatus(file);
+  async function type(tag: number): Promise<void> {
+    await workspace.type(file, `${tag - 1}`, `${tag}`);
+    await workspace.getSquiggles(file);
+    await workspace.viewWith("shop/web0");
+  }
+  expect(await countCalls("analyzeDocument", () => type(101))).toBeGreaterThanOrEqual(names.length);
+  await type(102);
+  expect(await countCalls("analyzeDocument", () => type(103))).toBeLessThan(names.length / 2);
+});
+
+test("after a pause, the plan keeps its objects only if the cluster has not changed", async () => {
+  vi.useFakeTimers({ toFake: ["Date"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const cluster = startWatchedCluster();
+  cluster.apply(printAll("100"));
+  const { now: _, ...options } = cluster.wireOptions;
+  const files = { "all.yaml": printAll("100"), "closed.yaml": manifest };
+  cluster.apply(manifest);
+  const workspace = await editRepository(repositoryWith(files), options);
+  await workspace.open("all.yaml");
+  await workspace.getStatus("all.yaml");
+  async function typeAfterPause(tag: number, wanted: string): Promise<void> {
+    vi.setSystemTime(Date.now() + 60_000);
+    await workspace.type("all.yaml", `${tag - 1}`, `${tag}`);
+    await workspace.viewWith(wanted);
+  }
+  await typeAfterPause(101, "shop/web0");
+  expect(await countCalls("analyzeDocument", () => typeAfterPause(102, "shop/web0"))).toBeLessThan(names.length / 2);
+  // The plan reads this object with its folder. It is in no open file, so nothing watches it.
+  cluster.apply(manifest.replace("web:1", "web:2"));
+  await typeAfterPause(103, "update shop/web (");
+});
+
+test("the plan follows an edit that renames an object", async () => {
+  const cluster = startWatchedCluster();
+  cluster.apply(printAll("100"));
+  const workspace = await editRepository(repositoryWith({ "all.yaml": printAll("100") }), cluster.wireOptions);
+  await workspace.type("all.yaml", "web:100", "web:101");
+  await workspace.viewWith("update shop/web0");
+  await workspace.type("all.yaml", "name: web0", "name: other");
+  expect(await workspace.viewWith("create shop/other")).not.toContain("update shop/web0");
+});
