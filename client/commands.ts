@@ -16,6 +16,7 @@ import {
   dryRunRequest,
   explainRefusalCommand,
   openLiveObjectCommand,
+  openMachineSettingCommand,
   refreshCommand,
   type StatusMenuParams,
   showStatusMenuCommand,
@@ -62,8 +63,15 @@ export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewe
     registerCommand(copyToClipboardCommand, copyFixCommand),
     registerCommand(chooseRoleCommand, (params: ChooseRoleParams) => chooseRole(host, params)),
     registerCommand(useProposalCommand, (params: UseProposalParams) => useProposal(host, params)),
+    registerCommand(openMachineSettingCommand, openMachineSetting),
     registerCommand(explainRefusalCommand, (reason: string) => void notify(`${reason}.`)),
   );
+}
+
+/** In a remote window, such a setting has no effect in the user's own settings, and is not even listed there. */
+async function openMachineSetting(name: string): Promise<void> {
+  const command = vscode.env.remoteName === undefined ? "openGlobalSettings" : "openRemoteSettings";
+  await vscode.commands.executeCommand(`workbench.action.${command}`, { query: `@id:fieldOwnership.${name}` });
 }
 
 async function disconnect(connections: ConnectionStore): Promise<void> {

@@ -192,6 +192,9 @@ export interface ProposedEntry {
 
 /** The command that saves one of the proposals in a file's menu. */
 export const useProposalCommand = "fieldOwnership.useProposal";
+
+/** Opens a setting of the machine that the server runs on. Its argument is the name below `fieldOwnership`. */
+export const openMachineSettingCommand = "fieldOwnership.openMachineSetting";
 export interface UseProposalParams {
   readonly uri: string;
   readonly entry: ProposedEntry;

@@ -56,7 +56,8 @@ export function renderReview(state: ReviewState): string {
       ? renderRemainingSteps(review) + renderUndo(review)
       : renderRows(review.rows) + renderRemovalLinks(review);
   const content = `<div class="content" data-key="content" tabindex="-1">${body}</div>`;
-  return header + renderFolderWarning(state) + renderApplierQuestion(state) + content + renderFooter(state);
+  const warnings = renderFolderWarning(state) + renderKeptValuesWarning(state);
+  return header + warnings + renderApplierQuestion(state) + content + renderFooter(state);
 }
 
 /** The lost values take the place of the verdict, each with the command that restores it. */
@@ -92,6 +93,10 @@ function renderRemovalLinks({ removal, rows }: Review): string {
   const link = renderButton("link", "all", { kind: "showAllChoices" }, linkText);
   const others = rest === undefined ? link : `${escapeHtml(rest.text)} · ${link}`;
   return `<p class="remark removal-links"><span>${tickLinks}</span> <span>${others}</span></p>`;
+}
+
+function renderKeptValuesWarning({ review: { keptValuesWarning } }: ReviewState): string {
+  return keptValuesWarning === undefined ? "" : `<p class="warning">${escapeHtml(keptValuesWarning)}.</p>`;
 }
 
 function renderFolderWarning({ review: { folderWarning }, phase }: ReviewState): string {

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
-import { formatCount } from "../../../shared/util/text.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { exportFixName, removeServerSetFields } from "../../checks/fixes/public.ts";
 import { maxTitleLength } from "../../checks/resolutions/public.ts";
 import { listFixEdits } from "../analysis/fileFixes.ts";
@@ -46,6 +46,7 @@ export async function addExportFix(
   const objectFix = fixes.find(({ id }) => id === removeServerSetFields.id);
   if (
     copies === undefined &&
+    !removal.keptAssignments?.length &&
     objectFix !== undefined &&
     isDeepStrictEqual(listFixEdits(objectFix), listFixEdits(removal))
   )
@@ -64,9 +65,12 @@ export async function addExportFix(
   return [fix, ...fixes.map((otherFix) => ({ ...otherFix, preferred: false }))];
 }
 
-function composeTitle({ fields, problems, unknownAppliers, copies }: UnownedFieldRemoval): string {
+function composeTitle(removal: UnownedFieldRemoval): string {
+  const { fields, problems, unknownAppliers, copies, keptAssignments = [] } = removal;
   if (copies !== undefined) return `${exportFixName} and copy the command to run first`;
   const removedFields = fields.filter(({ state }) => state === "ticked");
+  const keptNames = [...new Set(keptAssignments.flatMap(({ names }) => names))];
+  if (keptNames.length > 0) return `${exportFixName} (keeps ${formatList(keptNames, 2)})`;
   if (removedFields.every(({ cause }) => cause === "serverSet") && problems.length > 0)
     return `Remove what only the server sets from ${formatCount(new Set(removedFields.map(({ object }) => object)).size, "object")}`;
   const title = exportFixName;

@@ -52,6 +52,8 @@ export interface UnitRemoval {
   /** Why the owners of some objects are not known, one sentence each. */
   readonly problems: readonly string[];
   readonly unknownAppliers: readonly UnknownApplier[];
+  /** The values of an export that stay because its owners are not known, although the server may have assigned them. */
+  readonly keptAssignments?: readonly { readonly object: string; readonly names: readonly string[] }[] | undefined;
   readonly fields: readonly LocatedUnownedField[];
   readonly disputes: readonly ReviewedDispute[];
   /** Only a review has them. */

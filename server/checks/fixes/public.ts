@@ -11,6 +11,7 @@ export { composeForcedKubectlApply, type SavedFile } from "./forcedApply.ts";
 export { type ChosenField, listValuesSetByHand, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
 export { isPathNamed } from "./keepLive/namedPaths.ts";
 export { composeSetLastApplied } from "./setLastApplied.ts";
+export { listPossiblyAssignedFields } from "./unowned/candidates.ts";
 export { listFieldsNotRecreated } from "./unowned/creation.ts";
 export { listPossibleAppliers } from "./unowned/possibleAppliers.ts";
 export { findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";

@@ -8,7 +8,7 @@ import { listAt, stringAt } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { formatKindAndName, type WorkspaceFiles } from "../../io/files/public.ts";
-import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, getRepositoryRelativeName, getUnitLabel } from "../deployers/applyUnit.ts";
 import { createConfiguredUnit } from "../deployers/helm/discovery.ts";
 import { isIgnoredByPosition } from "../deployers/ignoreEntries.ts";
 import { findDeployer } from "../deployers/registry.ts";
@@ -99,10 +99,10 @@ export function createOpenFileUnitQueries(
     const allUnits = uniqueById([...unitsUsingFile, ...kubectlUnits]);
     const getOverlayPath = createOverlayPathLookup(allUnits);
     const folders = [...new Set(allUnits.flatMap((unit) => getOverlayPath(unit) ?? []))].sort();
-    const unitsByName = groupBy(allUnits, ({ name }) => name);
+    const unitsByName = groupBy(allUnits, getUnitLabel);
     const getDisplayName = (unit: ApplyUnit): string => {
-      const overlayPath = (unitsByName.get(unit.name)?.length ?? 0) > 1 ? getOverlayPath(unit) : undefined;
-      return overlayPath === undefined ? unit.name : getRelativeName(overlayPath);
+      const overlayPath = (unitsByName.get(getUnitLabel(unit))?.length ?? 0) > 1 ? getOverlayPath(unit) : undefined;
+      return overlayPath === undefined ? getUnitLabel(unit) : getRelativeName(overlayPath);
     };
     const renderedUnits = await Promise.all(
       (units.length > maxCandidateUnits ? [] : units).map(async (unit): Promise<RenderedUnit> => {

@@ -3,7 +3,7 @@
 import path from "node:path";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
-import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, getRepositoryRelativeName, getUnitLabel } from "../deployers/applyUnit.ts";
 import { isExcludedFrom } from "./excludedFiles.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 import { createKustomizationUnit } from "./units.ts";
@@ -21,11 +21,14 @@ export interface OtherUnitFinder {
 export function createOtherUnitFinder(files: WorkspaceFiles, finder: UnitFinder): OtherUnitFinder {
   /** Adds the folder to each name that several of the units have. */
   const nameUnitsApart = memoize((units: readonly ApplyUnit[]) => {
-    const unitsByName = groupBy(units, ({ name }) => name);
+    const unitsByName = groupBy(units, getUnitLabel);
     const { repositoryRoots } = files.getWorkspaceScope();
     return units.map((unit) => ({
       unit,
-      name: unitsByName.get(unit.name)?.length === 1 ? unit.name : formatUnitNameWithFolder(unit, repositoryRoots),
+      name:
+        unitsByName.get(getUnitLabel(unit))?.length === 1
+          ? getUnitLabel(unit)
+          : formatUnitNameWithFolder(unit, repositoryRoots),
     }));
   });
 
@@ -85,5 +88,5 @@ export function createOtherUnitFinder(files: WorkspaceFiles, finder: UnitFinder)
  */
 function formatUnitNameWithFolder(unit: ApplyUnit, repositoryRoots: readonly string[]): string {
   const { declaredAt } = listUnitAndAncestors(unit).at(-1) ?? unit;
-  return `${unit.name} (${getRepositoryRelativeName(path.dirname(declaredAt.file), repositoryRoots)})`;
+  return `${getUnitLabel(unit)} (${getRepositoryRelativeName(path.dirname(declaredAt.file), repositoryRoots)})`;
 }

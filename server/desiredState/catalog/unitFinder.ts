@@ -1,7 +1,8 @@
 /** Finds units from the index alone. A deployer object that several overlays build is one unit for each of them. */
 
 import path from "node:path";
-import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
 import {
   type AppliedFolder,
   type ApplyDeclaration,
@@ -10,7 +11,7 @@ import {
   selectReleasesUsingFile,
   type WorkspaceFiles,
 } from "../../io/files/public.ts";
-import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, findReleasePlace, type ReleaseLocation, type ReleaseRequest } from "../deployers/applyUnit.ts";
 import {
   createConfiguredUnit,
   createReleaseUnit,
@@ -77,6 +78,9 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlaySelecti
     users: new Map<string, readonly ApplyUnit[]>(),
     allUsers: new Map<string, readonly ApplyUnit[]>(),
   }));
+  const groupDeclaredReleases = memoize((_revision: object) =>
+    groupBy(files.index.listDeclarations().flatMap(locateDeclaredRelease), ({ name }) => name),
+  );
   const getRepositoryRoots = (): readonly string[] => files.getWorkspaceScope().repositoryRoots;
   const findIndexedDeclaration: UnitFinder["findIndexedDeclaration"] = (declaration) =>
     files.index.findDeclaredIn(declaration.file).find((candidate) => isSameDeclaration(candidate, declaration));
@@ -90,9 +94,10 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlaySelecti
     if (declaredUnits.length > 0 || discoveredReleases.length === 0) return declaredUnits;
     // A manifest that merely lies in the chart's folder is not part of the release.
     if (findChartFolder(file, files) === undefined) return [];
-    return selectReleasesUsingFile(discoveredReleases, file).map((release) =>
-      createReleaseUnit(release, getRepositoryRoots()),
-    );
+    return selectReleasesUsingFile(discoveredReleases, file).map((release) => ({
+      ...createReleaseUnit(release, getRepositoryRoots()),
+      place: findReleasePlace(release, discoveredReleases),
+    }));
   }
 
   function findDeclaredReleasesUsing(file: string): readonly ApplyUnit[] {
@@ -134,8 +139,13 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlaySelecti
           : [];
       if (parents.length > maxUnitsPerDeclaration)
         return [createDeclaredUnit({ ...declaration, renderBlocker: nestingTooDeep }, getRepositoryRoots())];
-      if (parents.length === 0) return [createDeclaredUnit(declaration, getRepositoryRoots())];
-      return parents.map((parent) => createDeclaredUnit(declaration, getRepositoryRoots(), parent, parents.length > 1));
+      const units =
+        parents.length === 0
+          ? [createDeclaredUnit(declaration, getRepositoryRoots())]
+          : parents.map((parent) => createDeclaredUnit(declaration, getRepositoryRoots(), parent, parents.length > 1));
+      const namesakes = groupDeclaredReleases(files.getRevisionToken()).get(declaration.name) ?? [];
+      const [place] = locateDeclaredRelease(declaration).map((release) => findReleasePlace(release, namesakes));
+      return place === undefined ? units : units.map((unit) => ({ ...unit, place }));
     });
   }
 
@@ -214,4 +224,12 @@ export function matchesOverlay(unit: ApplyUnit, overlayPath: string): boolean {
       (source.kind === "kustomization" && source.folder === overlayPath) ||
       ((declaration !== undefined || source.kind === "files") && isWithin(declaredAt.file, overlayPath)),
   );
+}
+
+/** Empty unless a helmfile or a HelmRelease declares the unit. */
+function locateDeclaredRelease({ tool, name, value }: ApplyDeclaration): readonly ReleaseLocation[] {
+  if (tool === "helmfile") return [{ name, namespace: stringAt(value, "namespace") }];
+  return stringAt(value, "kind") === "HelmRelease"
+    ? [{ name, namespace: stringAt(value, "metadata", "namespace") }]
+    : [];
 }

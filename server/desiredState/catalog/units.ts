@@ -102,13 +102,14 @@ export function createDeclaredUnit(
 }
 
 export function withDeclaration(
-  { id, parent }: Pick<ApplyUnit, "id" | "parent">,
+  { id, parent, place }: Pick<ApplyUnit, "id" | "parent" | "place">,
   declaration: ApplyDeclaration,
 ): ApplyUnit {
   const { tool, name, file, range, deployer } = declaration;
   return {
     id,
     name,
+    ...(place !== undefined && { place }),
     tool,
     source: toUnitSource(declaration),
     declaredAt: { file, range },

@@ -18,6 +18,8 @@ export interface ApplyUnit {
   readonly id: string;
   /** The name shown to users: "overlays/prod", or the name of a release or an Application. */
   readonly name: string;
+  /** Where a release is installed, as in "prod/shop". Set only if another release has the same name. */
+  readonly place?: string | undefined;
   readonly tool: "kubectl" | "helm" | "flux" | "argo" | "helmfile";
   readonly source: UnitSource;
   /**
@@ -102,4 +104,23 @@ export function getRepositoryRelativeName(file: string, repositoryRoots: readonl
 
 export function locateFileStart(file: string): SourceLocation {
   return { file, range: { start: 0, end: 0 } };
+}
+
+/** The unit's name, with what tells it from a namesake. */
+export function getUnitLabel({ name, place }: Pick<ApplyUnit, "name" | "place">): string {
+  return place === undefined ? name : `${name} in ${place}`;
+}
+
+export interface ReleaseLocation {
+  readonly name: string;
+  readonly namespace: string | undefined;
+  readonly context?: string | undefined;
+}
+
+/** Computes `ApplyUnit.place`. It has the context only if that of a namesake differs. */
+export function findReleasePlace(release: ReleaseLocation, others: readonly ReleaseLocation[]): string | undefined {
+  const differsIn = (key: "namespace" | "context"): boolean =>
+    others.some((other) => other.name === release.name && other[key] !== release[key]);
+  if (differsIn("context")) return [release.context, release.namespace].filter(Boolean).join("/") || undefined;
+  return differsIn("namespace") ? release.namespace : undefined;
 }

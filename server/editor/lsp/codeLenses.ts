@@ -5,6 +5,7 @@ import {
   type ApplyFixParams,
   applyFixCommand,
   connectCommand,
+  openMachineSettingCommand,
   type StatusMenuParams,
   showStatusMenuCommand,
   type UseProposalParams,
@@ -49,7 +50,7 @@ export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedAp
       case "connect":
         return { title: stepTitle, command: connectCommand, arguments: [{ uri, position }] };
       case "toolSettings":
-        return { title: stepTitle, command: "workbench.action.openSettings", arguments: ["fieldOwnership.tools"] };
+        return { title: stepTitle, command: openMachineSettingCommand, arguments: [step.setting] };
       case "useProposal": {
         const params: UseProposalParams = { uri, entry: step.entry };
         const tooltip = "Saves this in .field-ownership.yaml";

@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import type { CodeAction, CreateFile, RenameFile, TextDocumentEdit, TextEdit } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import type { EditedFile } from "../../../shared/protocol/review.ts";
+import { toUri } from "../../applyPlan/plan/public.ts";
 import type { Approved, FileEdits, FileFix } from "../../applyPlan/types/public.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { toFilePath } from "./editorSettings.ts";
@@ -31,7 +32,8 @@ export function listDocumentEdits(
   document: TextDocument,
   { files, version }: RequestedEdits,
 ): readonly (Pick<TextDocumentEdit, "textDocument"> & { readonly edits: TextEdit[] })[] {
-  const isOwn = ({ uri, path }: FileEdits): boolean => uri === document.uri || path === toFilePath(document.uri);
+  const ownPath = toFilePath(document.uri) ?? document.uri;
+  const isOwn = ({ uri, path }: FileEdits): boolean => uri === document.uri || path === ownPath;
   return files
     .filter(({ edits }) => edits.length > 0)
     .sort((a, b) => Number(isOwn(b)) - Number(isOwn(a)))
@@ -66,5 +68,5 @@ function listResourceOperations({ path, creation }: FileEdits): readonly (Create
 
 /** The document of a file that a fix edits, with the text that the edits apply to. */
 function toEditedDocument({ uri, path, text }: FileEdits): TextDocument {
-  return TextDocument.create(uri ?? pathToFileURL(path).href, "yaml", 0, text);
+  return TextDocument.create(uri ?? toUri(path), "yaml", 0, text);
 }

@@ -19,7 +19,7 @@ import {
   selectChangedApply,
 } from "../views/changes/ownProblems.ts";
 import { shortenPaths } from "../views/shortPaths.ts";
-import { appendUnsaved, describePlanStatus, rankIcon } from "./statusItem.ts";
+import { appendUnsaved, describePlanStatus, needsUnitName, rankIcon } from "./statusItem.ts";
 
 export const checkingStatus: StatusBarState = {
   icon: "checking",
@@ -104,7 +104,7 @@ function nameUnit(plan: Plan, { comparisons }: Changes, activeFile: string | und
 
 function describeUnitStatus(plan: Plan, changes: Changes, activeFile: string | undefined): StatusBarState {
   const { verdict, ...status } = describePlanStatus([plan]);
-  if (verdict === undefined || status.icon === "unchanged" || status.icon === "dataLoss") return status;
+  if (verdict === undefined || !needsUnitName(status, [plan])) return status;
   const text = toSanitizedLine(prefixUnitName(nameUnit(plan, changes, activeFile), status.text));
   return noteOldErrors({ ...status, text }, [plan]);
 }
@@ -129,7 +129,9 @@ function describeChangeStatus(
   const changingCount = further.filter(({ icon }) => icon === "fails" || icon === "changes").length;
   const uncheckedCount = first.icon === "changes" ? further.length - changingCount : 0;
   const textParts = [first.text];
+  const failingCount = further.filter(({ icon }) => icon === "fails").length;
   if (first.icon !== "dataLoss" && changingCount > 0) textParts.push(`${changingCount} more`);
+  else if (failingCount > 0) textParts.push(`${failingCount} will fail`);
   if (uncheckedCount > 0) textParts.push(`${uncheckedCount} not checked`);
   const tooltipLines = [first.tooltip, ...further.slice(0, 3).map(({ text }) => text)];
   const simulated = changes.comparisons.find(({ isSimulated }) => isSimulated);

@@ -23,6 +23,8 @@ function markFailure(hasOnlyConflicts: boolean, steps: readonly LensStep[]): Mar
   return { isFailure: true, ...(hasOnlyConflicts && steps.length === 1 && { isOnlyConflicts: true }) };
 }
 
-export function listGapSteps(gap: Pick<Gap, "cause"> | undefined): readonly LensStep[] {
-  return gap?.cause === "tool-missing" ? [{ runs: "toolSettings", title: "Set its path…" }] : [];
+export function listGapSteps(gap: Pick<Gap, "cause"> | undefined, { source }: Plan["unit"]): readonly LensStep[] {
+  // A kustomization may lack any of the tools, since it can inflate a chart.
+  const setting = source.kind === "chart" ? "tools.helm" : "tools.*";
+  return gap?.cause === "tool-missing" ? [{ runs: "toolSettings", setting, title: "Set its path…" }] : [];
 }

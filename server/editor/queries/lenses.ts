@@ -21,7 +21,7 @@ import {
 } from "../../applyPlan/plan/public.ts";
 import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../applyPlan/queries/public.ts";
 import type { LocatedLens, Plan, PlanAction, PlannedObject } from "../../applyPlan/types/public.ts";
-import { getToolProfile, startsNothing } from "../../desiredState/deployers/public.ts";
+import { getToolProfile, getUnitLabel, startsNothing } from "../../desiredState/deployers/public.ts";
 import { listConflictSteps } from "./conflictSteps.ts";
 import { listGapSteps, markObjectLens, markUnitLens } from "./lensMarks.ts";
 import { needsHelmReleaseChoice } from "./unitStatus.ts";
@@ -130,20 +130,16 @@ function findLineStart(text: string, offset: number): number {
 
 function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly PlannedFileUnit[]): Verdict | undefined {
   const { plan, build, relation } = unit;
-  const { id, name, declaredAt, declaration } = plan.unit;
+  const { id, declaredAt, declaration } = plan.unit;
+  const name = getUnitLabel(plan.unit);
   const isDeclaredHere = declaredAt.file === file.path && (declaration !== undefined || file.role.kind === "rules");
   const start = isDeclaredHere ? declaredAt.range.start : 0;
   const summary = getVerdict([plan]);
   const lens = { range: { start, end: start }, opens: "preview", unit: id, outcome: summary.outcome } as const;
   if (build?.release !== undefined) {
     if (plan.objects.some(({ live }) => live?.state === "pending")) return undefined;
-    const isAmbiguous =
-      units.filter((other) => other.build?.release !== undefined && other.plan.unit.name === name).length > 1;
-    const target = isAmbiguous
-      ? ` in ${[build.release.rules?.context, build.release.namespace].filter(Boolean).join("/")}`
-      : "";
     const origin = build.release.isOnlyInCluster ? " (only release)" : "";
-    return { ...lens, title: appendVerdict(formatReleaseTitle(plan, name + target + origin), [plan]) };
+    return { ...lens, title: appendVerdict(formatReleaseTitle(plan, name + origin), [plan]) };
   }
   if (isOwnUnit(unit)) {
     const previewLens =
@@ -158,7 +154,7 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
     return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace` };
   const remark = reason ? ` (${reason.shortReason ?? reason.reason})` : "";
   const title = `${name}: ${appendVerdict(describeSummary(summary), [plan])}${remark}`;
-  return { ...lens, title, steps: listGapSteps(reason) };
+  return { ...lens, title, steps: listGapSteps(reason, plan.unit) };
 }
 
 function createPreviewLens(plan: Plan): LocatedLens | undefined {

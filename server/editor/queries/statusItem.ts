@@ -65,8 +65,7 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   const summary = getVerdict(plans);
   const { outcome, counts, loss } = summary;
   const objects = plans.flatMap((plan) => plan.objects);
-  const verdict =
-    loss === undefined ? appendVerdict(describeSummary(summary), plans) : lowerFirst(describeDataLoss(loss));
+  const verdict = describeVerdict(plans);
   // An Application that stays OutOfSync gets no tick, nor does a release with a stale patch.
   const icon = outcome === "unchanged" && describeObjections(plans) !== "" ? "information" : iconByOutcome[outcome];
   const leadingObjects = objects.filter(
@@ -99,6 +98,19 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
     ...(hasVerdict && { verdict }),
     ...(objects.some(({ canMigrate }) => canMigrate) && { canMove: true }),
   };
+}
+
+/** A failure comes before a loss, since it stops the apply today, and the end of a long status is cut off. */
+function describeVerdict(plans: readonly Plan[]): string {
+  const summary = getVerdict(plans);
+  if (summary.loss === undefined) return appendVerdict(describeSummary(summary), plans);
+  const loss = lowerFirst(describeDataLoss(summary.loss));
+  return summary.outcome === "fail" ? `${describeSummary(summary)} · ${loss}` : loss;
+}
+
+/** An all-clear holds for every unit, and a loss names its object. */
+export function needsUnitName({ icon }: StatusBarState, plans: readonly Plan[]): boolean {
+  return icon === "dataLoss" ? getVerdict(plans).outcome === "fail" : icon !== "unchanged";
 }
 
 /** Marks a verdict that holds only for the editor's text. */

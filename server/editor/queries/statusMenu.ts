@@ -35,6 +35,7 @@ import {
 } from "../../applyPlan/queries/public.ts";
 import type { LiveStatus, Plan } from "../../applyPlan/types/public.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
+import { getUnitLabel } from "../../desiredState/deployers/public.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
 import type { ResolvedProjectConfig } from "../../io/files/public.ts";
 import type { ShownPlansFinder } from "../store/model.ts";
@@ -148,7 +149,7 @@ function listStatusMenuErrors(plans: readonly Plan[]): Pick<StatusMenu, "errors"
   );
   const errors = allErrors.slice(0, maxMenuErrors).map(({ plan, finding }) => {
     const { uri, range } = toFileLocation(plan, finding);
-    const unitPrefix = plans.length > 1 ? `${plan.unit.name}: ` : "";
+    const unitPrefix = plans.length > 1 ? `${getUnitLabel(plan.unit)}: ` : "";
     return { message: toSanitizedLine(unitPrefix + composeShortHeadline(finding)), uri, position: range.start };
   });
   return { errors, errorCount: allErrors.length };

@@ -23,8 +23,9 @@ import {
   planEnclosingUnit,
   type QueryContext,
 } from "../../applyPlan/queries/public.ts";
+import { getUnitLabel } from "../../desiredState/deployers/public.ts";
 import { isChartRole } from "../../io/files/public.ts";
-import { describePlanStatus, iconsByUrgency, type PlanStatus, rankIcon } from "./statusItem.ts";
+import { describePlanStatus, iconsByUrgency, needsUnitName, type PlanStatus, rankIcon } from "./statusItem.ts";
 
 interface UnitStatus extends PlanStatus, PlannedFileUnit {
   /** The text, prefixed with the unit's name. */
@@ -126,17 +127,25 @@ function combineUnitStatuses(
   const [urgentUnit, ...furtherUnits] = affectedUnits;
   const isOwnFirst =
     ownStatus !== undefined && ownStatus.icon !== "changes" && rankIcon(ownStatus) <= rankIcon(urgentUnit ?? ownStatus);
-  if (urgentUnit === undefined || isOwnFirst) return ownStatus;
+  if (urgentUnit === undefined) return ownStatus;
+  if (isOwnFirst) {
+    const harmedUnits = affectedUnits.filter(({ icon }) => icon !== "changes");
+    const textParts = harmedUnits.length === 0 ? [ownStatus.text] : [ownStatus.text, `${harmedUnits.length} more`];
+    const tooltipLines = [ownStatus.tooltip, ...harmedUnits.map(({ label }) => label)];
+    return { ...ownStatus, text: textParts.join(" · "), tooltip: tooltipLines.join("\n") };
+  }
   const otherPlans = units.map(({ plan }) => plan).filter((plan) => plan !== urgentUnit.plan);
   const { notChecked } = getVerdict(otherPlans).counts;
   const textParts = [urgentUnit.label];
-  if (furtherUnits.length > 0) textParts.push(`${furtherUnits.length} more`);
+  const ownFailures = ownStatus?.icon === "fails" ? [ownStatus.text] : [];
+  const furtherLabels = [...ownFailures, ...furtherUnits.map(({ label }) => label)];
+  if (furtherLabels.length > 0) textParts.push(`${furtherLabels.length} more`);
   if (notChecked > 0) textParts.push(`${notChecked} not checked`);
   return {
     ...ownStatus,
     ...urgentUnit,
     text: textParts.join(" · "),
-    tooltip: furtherUnits.length === 0 ? urgentUnit.tooltip : affectedUnits.map(({ label }) => label).join("\n"),
+    tooltip: furtherLabels.length === 0 ? urgentUnit.tooltip : [urgentUnit.label, ...furtherLabels].join("\n"),
   };
 }
 
@@ -163,7 +172,7 @@ function describeOwnUnit(
   }
   const plans = units.map((unit) => unit.plan);
   const status = describePlanStatus(plans, context.sources.pruning.describeDeletions(build?.file ?? file));
-  if (status.icon === "unchanged" || status.icon === "dataLoss" || status.verdict === undefined) return status;
+  if (status.verdict === undefined || !needsUnitName(status, plans)) return status;
   // Prefix the unit's name, because the counts cover the whole unit and not only this file.
   return { ...status, text: toSanitizedLine(prefixUnitName(getUnitName(plan), status.text)) };
 }
@@ -179,7 +188,7 @@ function combineOverlayStatuses(
   const statuses = [...overlays, ...otherStatuses.filter(({ plan }) => getVerdict([plan]).outcome === "notChecked")];
   const labels = statuses
     .slice(0, maxOverlaysInText)
-    .map(({ plan, verdict = "not checked" }) => `${plan.unit.name}: ${verdict}`);
+    .map(({ plan, verdict = "not checked" }) => `${getUnitLabel(plan.unit)}: ${verdict}`);
   if (statuses.length > maxOverlaysInText) labels.push(`${statuses.length - maxOverlaysInText} more`);
   const text = toSanitizedLine(labels.join(" · "));
   return {

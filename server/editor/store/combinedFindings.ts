@@ -24,7 +24,7 @@ import {
   undeployedFile,
   unusedFile,
 } from "../../checks/rules/public.ts";
-import { getObjectId } from "../../desiredState/deployers/public.ts";
+import { getObjectId, getUnitLabel } from "../../desiredState/deployers/public.ts";
 import { decidesObject, listPlansOfFile } from "./shownPlans.ts";
 
 /** How the plan revises the findings of a text. */
@@ -48,7 +48,7 @@ function identifyInUnit(finding: Finding): string {
  * open file's findings add the folder if several clusters have a unit of that name.
  */
 function mayBeOfUnit({ unitName }: FileFinding, { unit }: Plan): boolean {
-  return unitName === undefined || unitName === unit.name || unitName.startsWith(`${unit.name} (`);
+  return unitName === undefined || unitName === getUnitLabel(unit) || unitName.startsWith(`${getUnitLabel(unit)} (`);
 }
 
 const listPlannedFindings = memoize((plans: readonly Plan[]) =>

@@ -51,7 +51,7 @@ export type Obstacle =
   | { readonly kind: "halfTyped"; readonly line: number }
   | { readonly kind: "notConnected"; readonly context: string }
   | { readonly kind: "unreachable"; readonly reason: string }
-  | { readonly kind: "build"; readonly reason: string; readonly cause: Gap["cause"] };
+  | { readonly kind: "build"; readonly reason: string; readonly cause: Gap["cause"]; readonly unit: Plan["unit"] };
 
 export interface FileSyntaxError {
   readonly finding: UnitFinding;

@@ -62,9 +62,11 @@ const buildCauses: readonly Gap["cause"][] = [
 
 function findBuildObstacle(plans: readonly Plan[]): Obstacle | undefined {
   if (plans.some(({ objects }) => objects.length > 0) || getVerdict(plans).outcome !== "notChecked") return undefined;
-  const gaps = plans.flatMap((plan) => (plan.unit.source.kind === "files" ? [] : plan.gaps));
-  const gap = gaps.find(({ cause }) => buildCauses.includes(cause));
-  return gap && { kind: "build", reason: shortenReason(gap), cause: gap.cause };
+  for (const { unit, gaps } of plans) {
+    const gap = unit.source.kind === "files" ? undefined : gaps.find(({ cause }) => buildCauses.includes(cause));
+    if (gap !== undefined) return { kind: "build", reason: shortenReason(gap), cause: gap.cause, unit };
+  }
+  return undefined;
 }
 
 const maxReasonLength = 60;

@@ -34,7 +34,7 @@ export function applyObstacleToLenses(
     title: formatNotChecked(reason),
     opens: "menu",
     ...(obstacle.kind === "notConnected" && { steps: [{ runs: "connect", title: "Connect" }] }),
-    ...(obstacle.kind === "build" && { steps: listGapSteps(obstacle) }),
+    ...(obstacle.kind === "build" && { steps: listGapSteps(obstacle, obstacle.unit) }),
   });
   if (obstacle.kind === "syntax") {
     const { start, end } = obstacle.documentRange;

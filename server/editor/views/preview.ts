@@ -22,6 +22,7 @@ import {
 import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import { composeDiff, type ObjectBeforeAndAfter } from "../../checks/printers/public.ts";
 import { applyConflict } from "../../checks/rules/public.ts";
+import { getUnitLabel } from "../../desiredState/deployers/public.ts";
 import { isComparedWithBase } from "./unitTree.ts";
 
 /**
@@ -73,7 +74,7 @@ export function buildPreview(
   const selectedObjects = selectPreviewObjects(plans, params);
   const [firstObject] = selectedObjects;
   if (firstObject === undefined) return explainEmptyPreview(plans, target.object !== undefined);
-  const unitNames = [...new Set(plans.map(({ unit }) => unit.name))].join(", ");
+  const unitNames = [...new Set(plans.map(({ unit }) => getUnitLabel(unit)))].join(", ");
   const overview = target.object === undefined ? summarizeUnitActions(plans, unitNames, selectedObjects.length) : [];
   const diffs = selectedObjects.map((previewedObject) =>
     buildObjectDiff(previewedObject, plans, previewedObject === firstObject ? overview : [], getOffers),

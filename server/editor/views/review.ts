@@ -45,6 +45,7 @@ export function buildReviewContent(removal: UnownedFieldRemoval, fileName: strin
     verdict: { ...verdict, text: toSanitizedLine(verdictText) },
     caution: verdict.outcome === "succeeds" ? describeUnsettledRows(rows) : undefined,
     folderWarning: describeOmittedSiblings(removal),
+    keptValuesWarning: describeKeptAssignments(removal),
     applierQuestion: buildApplierQuestion(removal),
     rows,
     consequences,
@@ -80,6 +81,14 @@ function countChoices({ disputes, fields }: UnownedFieldRemoval, rows: readonly 
   if (openCount > 0 && openCount < disputes.length)
     return `${openCount} of ${total} ${openCount === 1 ? "is" : "are"} open`;
   return `${total} ${disputes.length === 1 ? "is" : "are"} ${openCount === 0 ? "decided" : "open"}`;
+}
+
+function describeKeptAssignments({ keptAssignments = [] }: UnownedFieldRemoval): string | undefined {
+  if (keptAssignments.length === 0) return undefined;
+  const facts = keptAssignments.map(({ object, names }) => `${object} keeps ${formatList([...new Set(names)], 6)}. `);
+  return toSanitizedLine(
+    `${facts.join("")}Only the cluster shows whether the server assigned these. Connect, or remove them before you create a copy`,
+  );
 }
 
 function describeOmittedSiblings({ siblings }: UnownedFieldRemoval): string | undefined {

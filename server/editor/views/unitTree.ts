@@ -18,6 +18,7 @@ import {
   toUri,
 } from "../../applyPlan/plan/public.ts";
 import type { Gap, Plan, PlannedObject } from "../../applyPlan/types/public.ts";
+import { getUnitLabel } from "../../desiredState/deployers/public.ts";
 import { appendUnsaved } from "../queries/statusItem.ts";
 import type { UnitWithPlans } from "../store/model.ts";
 import { createPathShortener } from "./shortPaths.ts";
@@ -59,7 +60,7 @@ function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans, unsavedFiles: read
   return {
     id: unit.id,
     kind: "unit",
-    label: toSanitizedLine(unit.name),
+    label: toSanitizedLine(getUnitLabel(unit)),
     description: isUnsaved ? appendUnsaved(description) : description,
     ...(hasTickWithheld ? { icon: "warning" } : { outcome }),
     target: { uri: sourcedPlans[0]?.uri ?? toUri(unit.declaredAt.file), unit: unit.id },

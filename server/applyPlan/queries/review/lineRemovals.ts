@@ -8,6 +8,7 @@ import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../../../shared/manifest/model.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
@@ -16,6 +17,7 @@ import {
   isExportedFromCluster,
   listFieldsNotRecreated,
   listPossibleAppliers,
+  listPossiblyAssignedFields,
   type UnownedField,
 } from "../../../checks/fixes/public.ts";
 import { findRemovalCost, isControllersField, mayBeControllersField } from "../../../checks/resolutions/public.ts";
@@ -97,11 +99,15 @@ export function mergeLineRemovals(removals: readonly LineRemoval[]): LineRemoval
     // Several files may set fields of one rendered object.
     unknownAppliers: [...groupBy(unknownAppliers, ({ objectId }) => objectId).values()].map(([first]) => first),
     pending: removals.flatMap(({ pending }) => pending),
+    keptAssignments: removals.flatMap(({ keptAssignments = [] }) => keptAssignments),
   };
 }
 
 export interface LineRemoval
-  extends Pick<UnownedFieldRemoval, "isExportedLiveObject" | "fields" | "problems" | "unknownAppliers"> {
+  extends Pick<
+    UnownedFieldRemoval,
+    "isExportedLiveObject" | "fields" | "problems" | "unknownAppliers" | "keptAssignments"
+  > {
   readonly edits: readonly TextEdit[];
   readonly pending: readonly PendingField[];
 }
@@ -250,7 +256,10 @@ function planObjectFieldRemoval(
   // A request at the cursor says nothing about a new cluster, so it is spared the simulation.
   const lostPaths = new Set(skipsRendering ? removedPaths : listFieldsNotRecreated(snapshot, removedPaths));
   const fields = rows.map((row) => ({ ...row, isRecreated: row.state === "ticked" && !lostPaths.has(row.path) }));
-  return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, unknownAppliers, pending };
+  const keptPaths = problem === undefined ? [] : listPossiblyAssignedFields(snapshot);
+  const keptAssignments = keptPaths.length === 0 ? [] : [{ object: name, names: keptPaths.map(nameFieldBriefly) }];
+  const isExportedLiveObject = isExportedFromCluster(snapshot);
+  return { isExportedLiveObject, fields, edits, problems, unknownAppliers, pending, keptAssignments };
 }
 
 function describeOtherManagers(snapshot: Snapshot, field: UnownedField): OtherManagers {

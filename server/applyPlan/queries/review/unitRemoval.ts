@@ -250,7 +250,8 @@ export async function removeFields(
   lineRemovals: readonly LineRemovalInFile[],
   options: LineRemovalOptions,
 ): Promise<UnitRemoval> {
-  const { isExportedLiveObject, fields, problems, unknownAppliers, pending } = mergeLineRemovals(lineRemovals);
+  const { isExportedLiveObject, fields, problems, unknownAppliers, keptAssignments, pending } =
+    mergeLineRemovals(lineRemovals);
   const lineEdits = lineRemovals.flatMap(({ path, uri, text, edits }) =>
     edits.length === 0 ? [] : { path, uri, text, edits },
   );
@@ -261,7 +262,7 @@ export async function removeFields(
     options,
   );
   const rows = fields.map((row) => rowsById.get(row.id) ?? row);
-  const removal = { isExportedLiveObject, problems, unknownAppliers, fields: rows, disputes: [] };
+  const removal = { isExportedLiveObject, problems, unknownAppliers, keptAssignments, fields: rows, disputes: [] };
   // A request at the cursor is judged like a plain manifest's, so that it renders nothing.
   const build = options.skipsRendering ? undefined : scope.build;
   const change = { files, targetIds: listTargetIds(rows) };

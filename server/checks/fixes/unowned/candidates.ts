@@ -10,7 +10,7 @@ import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow, union } from "../../../../shared/fieldpath/set.ts";
-import { hasChildren, isMap, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { hasChildren, isMap, listAt, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { includesAutoscaler } from "../../../../shared/ownership/consequences/controllers.ts";
 import { findServerDefault, withDefaults } from "../../../../shared/ownership/model/defaults.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -246,17 +246,32 @@ const serverAssignedPathsByKind: ReadonlyMap<string, RegExp> = new Map([
   ["Namespace", /^\.spec\.finalizers$/],
 ]);
 
+/** Whether the server chooses the field's value for each new object that has none. */
+function isUsuallyAssigned({ object }: Snapshot, path: FieldPath, value: Value): boolean {
+  return value !== "None" && serverAssignedPathsByKind.get(object.kind)?.test(printPath(path)) === true;
+}
+
+/** Lists the values of an export that the server may have assigned. */
+export function listPossiblyAssignedFields(snapshot: Snapshot): readonly FieldPath[] {
+  const { object, kind } = snapshot;
+  const visit = (node: TypedNode, path: FieldPath): readonly FieldPath[] =>
+    isUsuallyAssigned(snapshot, path, listAt(node.value)[0] ?? node.value)
+      ? [path]
+      : listValueChildren(node.value, node.type).flatMap((child) => visit(child, [...path, child.element]));
+  const hasAny = serverAssignedPathsByKind.has(object.kind) && isExportedFromCluster(snapshot);
+  return hasAny ? visit({ value: object.value, type: kind.type }, []) : [];
+}
+
 /**
  * Whether the server assigned the value, as it does a cluster IP. If the object has no managedFields, the user may have
  * chosen the value. In that case only the values that another cluster would reject count as assigned.
  */
 function isAssignedByServer({ snapshot, entries }: UnownedFieldSearch, path: FieldPath, value: Value): boolean {
   const { kind, value: object } = snapshot.object;
-  const printedPath = printPath(path);
-  if (serverAssignedPathsByKind.get(kind)?.test(printedPath) !== true || value === "None") return false;
+  if (!isUsuallyAssigned(snapshot, path, value)) return false;
   return (
     entries.length > 0 ||
-    printedPath.startsWith(".spec.clusterIP") ||
+    printPath(path).startsWith(".spec.clusterIP") ||
     (kind === "Job" && valueAt(object, "spec", "manualSelector") !== true)
   );
 }

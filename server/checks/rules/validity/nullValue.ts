@@ -86,6 +86,7 @@ export const nullValue: Rule = {
         });
       }
       if (otherOwners.length === 0 || !hasChildren(predictedValue) || isAlreadyEmptied(snapshot, path)) continue;
+      if (isEmptiedByRemovals(snapshot, path, predictedValue)) continue;
       reportField(
         "keeps",
         `empty ${fieldName}: what ${withVerbSet(formatOwnerNames(snapshot, otherOwners))} in it stays`,
@@ -156,6 +157,18 @@ function isAlreadyEmptied(snapshot: Snapshot, path: FieldPath): boolean {
   if (entry?.operation === "Apply" && has(entry.fields, path)) return true;
   const base = findFieldBase(snapshot, path);
   return base.kind === "proven" && isCollection(base.value) && !hasChildren(base.value);
+}
+
+/**
+ * Whether all entries that stay were the user's own, and a rendering is what is left without them. Nobody wrote it to
+ * empty the live map: a patch or a template that omits the last key leaves its parent behind.
+ */
+function isEmptiedByRemovals(snapshot: Snapshot, path: FieldPath, predictedValue: Value | undefined): boolean {
+  if (snapshot.rendered === undefined || !isMap(predictedValue)) return false;
+  const base = findFieldBase(snapshot, path);
+  return (base.kind === "proven" ? [base.value] : base.candidates).some(
+    (earlier) => isMap(earlier) && [...predictedValue.keys()].every((key) => earlier.has(key)),
+  );
 }
 
 function listOtherOwnersOfSubfields(

@@ -11,7 +11,13 @@ import {
   listFolderAndAncestors,
   type WorkspaceFiles,
 } from "../../../io/files/public.ts";
-import { type ApplyUnit, getRepositoryRelativeName, locateFileStart, type ReleaseRequest } from "../applyUnit.ts";
+import {
+  type ApplyUnit,
+  findReleasePlace,
+  getRepositoryRelativeName,
+  locateFileStart,
+  type ReleaseRequest,
+} from "../applyUnit.ts";
 import { readConfiguredOptions } from "./configuredFlags.ts";
 
 /** Creates the apply unit for `helm upgrade --install` of a release. */
@@ -34,12 +40,18 @@ export function createConfiguredUnit(entry: ConfiguredRelease, files: WorkspaceF
   const { name, chart, remote, rules, text } = entry;
   const release = { name, chart, ...readConfiguredOptions(entry), namespace: rules.namespace, rules };
   const { repositoryRoots } = files.getWorkspaceScope();
-  if (remote === undefined) return createReleaseUnit(release, repositoryRoots);
+  const locate = (one: ConfiguredRelease) => ({
+    name: one.name,
+    namespace: one.rules.namespace,
+    context: one.rules.context,
+  });
+  const place = findReleasePlace(locate(entry), files.listReleasesOfConfig(rules.file).map(locate));
+  if (remote === undefined) return { ...createReleaseUnit(release, repositoryRoots), place };
   const { range, ...reference } = remote;
   const source =
     "isInstalled" in reference ? ({ kind: "installed" } as const) : ({ kind: "chart", ...reference } as const);
   const declaredAt = { file: rules.file, range, text };
-  return createReleaseUnit({ ...release, remote: { source, declaredAt } }, repositoryRoots);
+  return { ...createReleaseUnit({ ...release, remote: { source, declaredAt } }, repositoryRoots), place };
 }
 
 /** Tells the user which release was chosen for a chart without being named. */

@@ -171,7 +171,7 @@ function listDeclaredUnits(scope: LensScope): readonly Candidate[] {
     const gap = plan.objects.length === 0 ? plan.gaps[0] : undefined;
     const lens = describeUnit(scope, plan, declaredAt.range.start);
     return gap
-      ? { ...lens, title: `${lens.title} (${gap.shortReason ?? gap.reason})`, steps: listGapSteps(gap) }
+      ? { ...lens, title: `${lens.title} (${gap.shortReason ?? gap.reason})`, steps: listGapSteps(gap, plan.unit) }
       : lens;
   });
 }

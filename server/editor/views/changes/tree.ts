@@ -42,7 +42,7 @@ import type {
   UnappliedChange,
 } from "../../../applyPlan/types/public.ts";
 import { applyConflict, removesObject } from "../../../checks/rules/public.ts";
-import { getToolProfile } from "../../../desiredState/deployers/public.ts";
+import { getToolProfile, getUnitLabel } from "../../../desiredState/deployers/public.ts";
 import type { Changes } from "../../background/model.ts";
 import { buildNotCheckedNodes, createNote, hasManagers, shortenLabels } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";
@@ -275,8 +275,8 @@ function buildBlockedNode(plan: Plan): readonly OwnershipTreeNode[] {
   const count = listBlockers(plan).length;
   if (count === 0) return [];
   const blockers = buildFindingNodes([plan], ({ blocksChange }) => blocksChange === true);
-  const tooltip = toSanitizedLine(`${plan.unit.name}: your change is ${describeBlockers(count)}`);
-  const look = { description: plan.unit.name, tooltip, outcome: "fail", isExpanded: true } as const;
+  const tooltip = toSanitizedLine(`${getUnitLabel(plan.unit)}: your change is ${describeBlockers(count)}`);
+  const look = { description: getUnitLabel(plan.unit), tooltip, outcome: "fail", isExpanded: true } as const;
   // Use a short label, since a narrow view would cut off the tooltip's sentence before "blocked".
   return createGroup(`blocked ${plan.unit.id}`, `Blocked by ${formatCount(count, "old problem")}`, look, blockers);
 }
@@ -399,7 +399,7 @@ function buildUnitNode(plan: Plan, { objects }: Plan): readonly OwnershipTreeNod
     {
       id: unit.id,
       kind: "unit",
-      label: toSanitizedLine(unit.name),
+      label: toSanitizedLine(getUnitLabel(unit)),
       description: [getToolProfile(unit).displayName, summary].filter(Boolean).join(" · "),
       outcome,
       target: { uri: toUri(unit.declaredAt.file), unit: unit.id },
@@ -460,7 +460,7 @@ interface UncheckedRow {
 }
 
 function listUncheckedRows(plan: Plan): readonly UncheckedRow[] {
-  const label = toSanitizedLine(plan.unit.name);
+  const label = toSanitizedLine(getUnitLabel(plan.unit));
   const objects = plan.objects
     .filter(({ action }) => action === "notChecked")
     .map((planned) => ({ node: buildObjectNode(plan, planned), reason: planned.notChecked?.reason }));
