@@ -85,6 +85,8 @@ export interface Review {
   readonly caution?: string | undefined;
   /** Set if an apply of the whole folder fails on files that the review leaves out. A sentence that names them. */
   readonly folderWarning?: string | undefined;
+  /** Set if an export keeps values that the server may have assigned. Sentences that name them. */
+  readonly keptValuesWarning?: string | undefined;
   readonly applierQuestion?: ApplierQuestion | undefined;
   readonly rows: readonly ReviewRow[];
   /** Set if the rows are only removals. */

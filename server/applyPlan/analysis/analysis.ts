@@ -79,6 +79,8 @@ export interface FileAnalyzer {
   waitForHistory(file: OpenFile, objects?: readonly LocatedObject[]): Promise<void>;
   /** Like `waitForHistory`, but analyzes only these documents of the file. */
   waitForDocuments(file: OpenFile, documents: readonly YamlDocument[]): Promise<void>;
+  /** Lets other requests be served if the time slice is used up. For a caller that goes through a file's documents. */
+  yieldIfDue(file: OpenFile): Promise<void> | undefined;
   /** Call when a file closes, to drop cached data that may belong to it. */
   onFileClosed(): void;
   /** Returns the analysis of each document in the file. */
@@ -430,6 +432,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     getSnapshots,
     waitForHistory,
     waitForDocuments,
+    yieldIfDue: (file) => (performance.now() < sliceDeadline ? undefined : waitForNextSlice(file)),
     bringUpToDate: sources.keepsFresh ? analyzeWithoutHistory : waitForHistory,
     onFileClosed() {
       snapshotCache.clear();

@@ -12,7 +12,14 @@ import { isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, showRendering } from "./buildFiles.ts";
+import {
+  buildUriPrefix,
+  createBuildFiles,
+  isBuildFile,
+  partialBuildUriPrefix,
+  serializeRendering,
+  showRendering,
+} from "./buildFiles.ts";
 import { chooseOverlayByCluster } from "./clusterEvidence.ts";
 import {
   areIdenticalUnits,
@@ -62,6 +69,8 @@ export interface UnitBuilds {
    * accepts, but `appliedBy` still returns all of them.
    */
   openPrerenderedBuild(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
+  /** Gives that build the text of another rendering, as by `OpenFile.reopen`. */
+  reopenPrerenderedBuild(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): void;
   /**
    * Analyzes a rendering that no open file shows, for as long as `use` runs. Its live objects are read like those of
    * `sourceFile`'s own builds.
@@ -306,6 +315,13 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       const file = buildFiles.open(`${buildUriPrefix}${completeUnit.unit.id}`, filteredUnit);
       prerenderedBuild = { complete: completeUnit, build: { ...filteredUnit, file, findOpenFileUri } };
       return file;
+    },
+    reopenPrerenderedBuild(completeUnit, isWanted) {
+      if (prerenderedBuild === undefined) return;
+      const { rendering } = keepObjects(completeUnit, isWanted);
+      const text = serializeRendering(rendering);
+      prerenderedBuild.build.file.reopen(text);
+      showRendering(prerenderedBuild.build.file, rendering, text);
     },
     async withTemporaryBuild(rendered, sourceFile, use) {
       // Open it as a partial build, so that its objects are not reported as duplicates of the unit's real build.

@@ -66,7 +66,9 @@ export function addFoundTexts(
   { texts, textsBefore }: { readonly texts: CandidateTexts; readonly textsBefore: CandidateTexts },
 ): readonly FileEdits[] {
   return [...texts].reduce((earlier, [path, text]) => {
-    const uri = sources.openFiles.listAll().find((file) => file.path === path && file.rendered === undefined)?.uri;
+    const uri = sources.openFiles
+      .listAll()
+      .find((file) => (file.path ?? file.uri) === path && file.rendered === undefined)?.uri;
     return withFileText(earlier, { path, uri, text: textsBefore.get(path) ?? "" }, text);
   }, files);
 }

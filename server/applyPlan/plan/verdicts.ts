@@ -2,6 +2,7 @@
 
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { stalePatch } from "../../checks/rules/public.ts";
+import { getUnitLabel } from "../../desiredState/deployers/public.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
@@ -131,12 +132,12 @@ function listFailureCounts(conflicts: number, errors: number, conflictNoun: stri
 
 /** A unit's name with its cluster, as in "apps (clusters/prod)". */
 export function describeUnit({ unit, environment }: Plan): string {
-  return environment === undefined ? unit.name : `${unit.name} (${environment})`;
+  return environment === undefined ? getUnitLabel(unit) : `${getUnitLabel(unit)} (${environment})`;
 }
 
 /** The name by which sentences refer to a plan's unit; undefined for plain manifests. */
 export function getUnitName({ unit }: Plan): string | undefined {
-  return unit.source.kind === "files" ? undefined : unit.name;
+  return unit.source.kind === "files" ? undefined : getUnitLabel(unit);
 }
 
 /** Prefixes a text with a unit's name, if it has one. */

@@ -3,7 +3,7 @@
  * only one YAML document.
  */
 
-import type { ApplyUnit, SourceLocation } from "../../desiredState/deployers/public.ts";
+import { type ApplyUnit, getUnitLabel, type SourceLocation } from "../../desiredState/deployers/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUnits.ts";
@@ -194,7 +194,10 @@ function planUnits(
     // The repository index skipped some paths. One of them may hold an overlay that changes this file, so add their
     // gaps.
     const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
-    const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
+    // A build's name already tells it from its namesakes.
+    const name = (build ?? failed)?.name ?? getUnitLabel(unit);
+    const namedUnit = name === getUnitLabel(unit) ? unit : { ...unit, name, place: undefined };
+    const assembledPlan = assemblePlan(namedUnit, [...fragments, { gaps }]);
     const isExcerpt = Boolean(build?.omittedObjectCount);
     const hasAllObjects =
       build !== undefined && !isExcerpt && build.rendering.leftOut === undefined && !build.rendering.mayBeIncomplete;

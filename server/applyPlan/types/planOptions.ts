@@ -49,6 +49,8 @@ export interface PlanOptions {
   readonly readReleases?: ReleaseAccess | undefined;
   /** Reports how many units have been planned. `total` grows when a unit turns out to declare further units. */
   readonly onProgress?: (done: number, total: number) => void;
+  /** Plans each unit in the session of its last plan, if the service has `keptSessions`. */
+  readonly keepsSessions?: boolean;
   readonly signal?: AbortSignal;
 }
 

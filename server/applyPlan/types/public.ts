@@ -55,6 +55,7 @@ export type {
   RenderedHelmRelease,
   SessionHost,
   SessionOptions,
+  SessionSubject,
   SharedDryRuns,
   SourceFile,
 } from "./session.ts";

@@ -63,7 +63,7 @@ export function describeCommandsToRunFirst(units: readonly Removal[], isWritten:
 
 /** Names each unit's unknown appliers and resolved conflicts, and says whether its apply will succeed. */
 export function describeUnitOutcomes({ getFileName }: PlanRun, units: readonly Removal[]): readonly string[] {
-  return units.flatMap(({ disputes, unknownAppliers, verdict, file }) => {
+  return units.flatMap(({ disputes, unknownAppliers, keptAssignments = [], verdict, file }) => {
     if (verdict === undefined) return [];
     const resolutionNotes = disputes.flatMap(({ finding: { object, dispute } }) => {
       // Skip a "leave" resolution: `describeUnownedFields` already names the fields that are left to their owners.
@@ -73,9 +73,16 @@ export function describeUnitOutcomes({ getFileName }: PlanRun, units: readonly R
     const hasChoice = disputes.some(({ finding }) => finding.dispute.chosen === undefined);
     const advice =
       verdict.outcome === "fails" && hasChoice ? ". To choose for each, use kubectl ownership resolve" : "";
-    return [...unknownAppliers.map(describeUnknownApplier), ...resolutionNotes, verdict.text + advice].map((line) =>
-      file === undefined ? line : `${getFileName(file)}: ${line}`,
+    const keptNotes = keptAssignments.map(
+      ({ object, names }) =>
+        `kept ${formatList([...new Set(names)], 6)} of ${object}, which the server may have assigned`,
     );
+    return [
+      ...unknownAppliers.map(describeUnknownApplier),
+      ...keptNotes,
+      ...resolutionNotes,
+      verdict.text + advice,
+    ].map((line) => (file === undefined ? line : `${getFileName(file)}: ${line}`));
   });
 }
 

@@ -43,7 +43,7 @@ import { toJsonResolution } from "../resolve/resolutionJson.ts";
 import { areAllDisputesTried } from "../resolve/resolveStep.ts";
 import { toOneBased } from "./annotations.ts";
 import { type JsonRow, toJsonRow } from "./jsonRows.ts";
-import { findRepeatedCommands } from "./repeatedCommands.ts";
+import { createFirstCopyFinder } from "./repeatedCommands.ts";
 
 /** The JSON output of `check`. */
 export interface JsonReport {
@@ -127,7 +127,7 @@ export interface JsonFinding {
   /** Ends with the sentence that gives `command`, if there is one. */
   readonly advice: string | undefined;
   readonly command: string | undefined;
-  /** In place of a `command` that was repeated too often: the index of the first finding that has it. */
+  /** In place of a `command` with a patch that an earlier finding has too: the index of that finding. */
   readonly sameCommandAs?: number;
   readonly dataLoss: boolean;
   /** The sentences of `message` that warn of harm. */
@@ -183,10 +183,10 @@ export function buildJsonReport(run: PlanRun): JsonReport {
   const { plans, getFileName } = run;
   const listsResolutions = areAllDisputesTried(plans);
   const findings = plans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding })));
-  const earlierIndexes = findRepeatedCommands(findings.map(({ finding }) => finding.command));
+  const findFirstCopy = createFirstCopyFinder<number>();
   return {
     findings: findings.map(({ plan, finding }, index) => ({
-      ...toJsonFinding(run, plan, finding, earlierIndexes[index]),
+      ...toJsonFinding(run, plan, finding, findFirstCopy(finding.command, index)),
       ...(listsResolutions && toJsonDispute(run, finding)),
     })),
     ...(!listsResolutions && { resolutionsOmitted: true }),

@@ -1,7 +1,7 @@
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 import { createLocalRevisions, recordStaleSources } from "../../io/remoteSources/public.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, getUnitLabel } from "../deployers/applyUnit.ts";
 import { getToolProfile } from "../deployers/tools.ts";
 import { RenderError } from "../render/model.ts";
 import { describeUnexpectedError } from "../render/refusals.ts";
@@ -115,7 +115,7 @@ export function createUnitRenderer(
         release === undefined
           ? unit
           : { ...unit, source: unit.declaration ? toChartSource(release) : { kind: "chart", release } },
-      name: unit.name,
+      name: getUnitLabel(unit),
       path: getUnitEntryFile(unit),
       deployer: unit.deployer,
       ...(record.isPinned && { isPinned: true }),

@@ -7,6 +7,7 @@ export {
   createFilesUnit,
   createPlainFilesUnit,
   getRepositoryRelativeName,
+  getUnitLabel,
   locateFileStart,
   type NotCheckedReason,
   type ReleaseRequest,

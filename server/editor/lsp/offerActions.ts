@@ -35,9 +35,10 @@ export async function listOfferActions(
 ): Promise<OfferActions> {
   const { uri, version } = document;
   const findings = findingsAtCaret.filter(isContestedFinding).slice(0, maxFieldsPerMenu);
-  // Skip the simulation for automatic requests, which VS Code sends after each keystroke only to show the light bulb.
-  // If the user picks a fix, its command simulates the resolution anyway.
-  const skipsTrial = clientAbilities.isOwnExtension && params.context.triggerKind === CodeActionTriggerKind.Automatic;
+  // The extension's command simulates the picked resolution anyway, so a trial only withdraws offers early. It is not
+  // worth that for an automatic request, which VS Code sends after each keystroke only to show the light bulb.
+  const isOptional = clientAbilities.isOwnExtension;
+  const isAutomatic = params.context.triggerKind === CodeActionTriggerKind.Automatic;
 
   function toEffect(
     finding: ContestedFinding,
@@ -56,7 +57,8 @@ export async function listOfferActions(
 
   const actions: CodeAction[] = [];
   for (const finding of findings) {
-    const tried = skipsTrial ? undefined : await contestedFields.tryNow(session, uri, finding);
+    const skipsTrial = isOptional && (isAutomatic || contestedFields.hasPassed(finding));
+    const tried = skipsTrial ? undefined : await contestedFields.tryNow(session, uri, finding, isOptional);
     const { offers, removalObstacle, takeTheirsObstacle } = contestedFields.describe(finding);
     for (const offer of offers) {
       const resolution = tried?.resolutions.find(({ intent }) => intent === offer.intent);

@@ -15,7 +15,7 @@ import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.t
 import { hasSecretKindLine, maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
+import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { type ApplyUnit, getObjectId, isSyncHook, type ObjectId } from "../../desiredState/deployers/public.ts";
 import { gapCauseByRefusalCode } from "../../desiredState/render/public.ts";
@@ -85,7 +85,8 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
       ];
     return selection.inputs.flatMap(({ name, path = name, text }) => {
       const file = toWorkingTreePath(sides.revision, path);
-      return sameFiles.has(file) || tree.files.getRole(path).kind !== "manifest" ? [] : readWrittenObjects(text, file);
+      if (sameFiles.has(file) || tree.files.getRole(path).kind !== "manifest") return [];
+      return readWrittenObjects(text, file, getLastReading(tree.files.index));
     });
   }
 
@@ -155,18 +156,32 @@ export function listDifferences(
   });
 }
 
+/** The objects of the manifest that was read last, by the text of their document. */
+interface LastReading {
+  file?: string;
+  versionsByText?: ReadonlyMap<string, readonly ObjectVersion[]>;
+}
+
+/** The editor's indexes outlive a plan, and its next plan reads the same file with one document changed. */
+const getLastReading = memoize((_index: object): LastReading => ({}));
+
 /** Reads the objects of a manifest as they are written. */
-export function readWrittenObjects(text: string, file: string): readonly ObjectVersion[] {
+export function readWrittenObjects(text: string, file: string, last: LastReading = {}): readonly ObjectVersion[] {
   const documentTexts = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
-  return documentTexts.flatMap((documentText) => {
-    if (documentText.length > maxDocumentLength) return [];
-    const isSecret = hasSecretKindLine(documentText);
-    return readDocumentsAsKubectl(documentText)
-      .documents.map((value) => toVersion(value, file, isSecret))
-      .filter(
-        ({ key: { apiVersion, kind } }) => apiVersion !== "" && kind !== "" && !isLocalToolConfig(apiVersion, kind),
-      );
-  });
+  const known = last.file === file ? last.versionsByText : undefined;
+  const readings = documentTexts.map((one) => [one, known?.get(one) ?? readDocumentObjects(one, file)] as const);
+  Object.assign(last, { file, versionsByText: new Map(readings) });
+  return readings.flatMap(([, versions]) => versions);
+}
+
+function readDocumentObjects(text: string, file: string): readonly ObjectVersion[] {
+  if (text.length > maxDocumentLength) return [];
+  const isSecret = hasSecretKindLine(text);
+  return readDocumentsAsKubectl(text)
+    .documents.map((value) => toVersion(value, file, isSecret))
+    .filter(
+      ({ key: { apiVersion, kind } }) => apiVersion !== "" && kind !== "" && !isLocalToolConfig(apiVersion, kind),
+    );
 }
 
 function hasObjectList({ selection, rendered }: BuiltUnit): boolean {

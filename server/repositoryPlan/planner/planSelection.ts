@@ -54,6 +54,7 @@ import {
   withRefusedDocuments,
   withUnusedInputs,
 } from "../selection/unplannedInputs.ts";
+import { type KeptSessions, withSession } from "./keptSessions.ts";
 import { fetchLiveController } from "./liveController.ts";
 import { createHelmReleaseReader, findReleaseAccess, type HelmReleaseReader } from "./releaseReads.ts";
 import { withSharedTrials } from "./sharedTrials.ts";
@@ -64,6 +65,7 @@ export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher
     unit: ApplyUnit,
     context: Pick<RenderContext, "trace" | "tracedText" | "signal" | "readLastRelease">,
   ): Promise<RenderedUnit>;
+  readonly keptSessions?: KeptSessions | undefined;
   /** The rule severities and ignores for a file. */
   getRuleConfig(file: string): RuleSettings;
   /** `views` give the session another view of the cluster and the files. */
@@ -193,20 +195,27 @@ async function renderAndPlan(
     tracing = Promise.resolve().then(() => render("fields"));
     tracing.catch(() => undefined);
   };
-  const tracesEarly = !needsFieldTracing && !tracesOnlyFindings && renderedUnit.release !== undefined;
+  // A kept session would call the listener of an earlier plan.
+  const tracesEarly = !needsFieldTracing && !tracesOnlyFindings && renderedUnit.release && !options.keepsSessions;
 
   const sessionPlan = await withSession(
-    planner.openSession(renderedUnit, tracesEarly ? { ...options, onEarlyFinding } : options),
-    unchangedInputs,
-    options,
-    async (session, uris) => {
+    planner.keptSessions,
+    {
+      unit,
+      options,
+      inputs: unchangedInputs,
+      build: { rendered: renderedUnit, isWanted: needsRenderedCheck },
+      open: () => planner.openSession(renderedUnit, tracesEarly ? { ...options, onEarlyFinding } : options),
+    },
+    async (session, isNew) => {
+      const uris = unchangedInputs.map(({ name }) => name);
       const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<PredictedUnit> =>
         planAfterClusterReads(
           session,
           unit,
           [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)],
           planOptions,
-          releaseReads,
+          isNew ? releaseReads : undefined,
           unitToPlan.release,
         );
       if (needsFieldTracing || isFullyTraced(renderedUnit)) return planRenderedUnit(renderedUnit, options);
@@ -302,8 +311,12 @@ async function planPlainManifests(
   { unit, inputs }: UnitSelection,
   options: PlanOptions,
 ): Promise<PlannedSelection> {
-  const plan = await withSession(planner.openSession(undefined, options), inputs, options, (session, uris) =>
-    planAfterClusterReads(session, unit, uris, options, createHelmReleaseReader(planner, unit, options)),
+  const uris = inputs.map(({ name }) => name);
+  const releaseReads = createHelmReleaseReader(planner, unit, options);
+  const plan = await withSession(
+    planner.keptSessions,
+    { unit, options, inputs, open: () => planner.openSession(undefined, options) },
+    (session, isNew) => planAfterClusterReads(session, unit, uris, options, isNew ? releaseReads : undefined),
   );
   const manifests = inputs.filter(({ path }) => path === undefined || planner.files.getRole(path).kind === "manifest");
   const declaredUnits = await Promise.all(
@@ -406,34 +419,16 @@ function isNamedUnit({ unit: { source }, inputs, isRequested }: UnitSelection): 
   return isRequested === true || inputs.some(isNamedEntry);
 }
 
-async function withSession(
-  session: PlanningSession,
-  inputs: readonly InputFileText[],
-  { signal }: PlanOptions,
-  createPlan: (session: PlanningSession, uris: readonly string[]) => Promise<Plan>,
-): Promise<Plan> {
-  const disposeSession = (): void => session.dispose();
-  signal?.addEventListener("abort", disposeSession);
-  try {
-    for (const { name, path, text, isNamed = false } of inputs)
-      session.open({ uri: name, path, text, isNamed, version: 1 });
-    const uris = inputs.map(({ name }) => name);
-    return await createPlan(session, uris);
-  } finally {
-    signal?.removeEventListener("abort", disposeSession);
-    disposeSession();
-  }
-}
-
+/** `releaseReads` is undefined if the session has its releases already. */
 async function planAfterClusterReads(
   session: PlanningSession,
   unit: ApplyUnit,
   uris: readonly string[],
   options: PlanOptions,
-  releaseReads: HelmReleaseReader,
+  releaseReads: HelmReleaseReader | undefined,
   release?: RenderedUnit["release"],
 ): Promise<PredictedUnit> {
-  await releaseReads.loadLastReleases(session, uris, release);
+  await releaseReads?.loadLastReleases(session, uris, release);
   await session.waitForAllLiveReads(uris);
   // The field managers found in the first round may require further reads.
   await session.waitForAllLiveReads(uris);

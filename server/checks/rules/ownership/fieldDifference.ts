@@ -4,7 +4,7 @@ import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isList, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { Hunk } from "../../../../shared/hunks/hunks.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
-import { findDifferingTags } from "../../../../shared/manifest/imageReference.ts";
+import { findDifferingTags, isImageField } from "../../../../shared/manifest/imageReference.ts";
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listFieldHunks } from "../../../../shared/ownership/prediction/history/fieldHunks.ts";
@@ -84,8 +84,20 @@ function summarizeValues(path: FieldPath, live: Value, file: Value): ValueDiffer
   const fileText = printScalar(fileValue);
   if (liveText !== fileText && Math.max(liveText.length, fileText.length) <= maxWholeValueLength)
     return { shape: "values", live: liveText, file: fileText, isWhole: true };
-  const [liveExcerpt, fileExcerpt] = shortenDifferingValues(live, file, maxValueLength);
+  const [liveExcerpt, fileExcerpt] =
+    shortenImages(path, live, file) ?? shortenDifferingValues(live, file, maxValueLength);
   return { shape: "values", live: liveExcerpt, file: fileExcerpt, isWhole: false };
+}
+
+/** Keeps the last part of each image's name and its tag, which say more than the registry. Undefined if those agree. */
+function shortenImages(path: FieldPath, live: Value, file: Value): readonly [string, string] | undefined {
+  if (!isImageField(path)) return undefined;
+  const [liveEnd, fileEnd] = [live, file].map((image) => {
+    const text = printScalar(image);
+    const end = text.length <= maxWholeValueLength ? text : text.replace(/^.*\//, "…/");
+    return text === image && end.length <= maxValueLength ? end : undefined;
+  });
+  return liveEnd === undefined || fileEnd === undefined || liveEnd === fileEnd ? undefined : [liveEnd, fileEnd];
 }
 
 /** A single word needs no quotes. */

@@ -3,12 +3,12 @@
  * side's new verb and the other side's new resource would together grant something that neither side did.
  */
 
-import { equalValues } from "../../../fieldpath/compare.ts";
 import { isList, isMap, listAt, type Value, type ValueMap, withEntry } from "../../../fieldpath/value.ts";
 import { printContent } from "../../../hunks/pairItems.ts";
+import { memoize } from "../../../util/collections.ts";
 
-/** One value for each field of a rule. A field that is left out stands for all values. */
-type Grant = ReadonlyMap<string, Value>;
+/** One printed value for each field of a rule. A field that is left out stands for all values. */
+type Grant = ReadonlyMap<string, string>;
 
 /** Bounds the comparisons of a grant with a rule. A merge that needs more counts as granting too much. */
 const maxComparisons = 1_000_000;
@@ -73,21 +73,23 @@ function countGrants(rule: ValueMap): number {
 
 function listGrants(rule: ValueMap): readonly Grant[] {
   let grants: readonly Grant[] = [new Map()];
-  for (const [key, value] of rule) {
-    const values = listValues(value);
-    if (values.length > 0) grants = grants.flatMap((grant) => values.map((one) => new Map(grant).set(key, one)));
-  }
+  for (const { key, values } of listConditions(rule))
+    grants = grants.flatMap((grant) => [...values].map((one) => new Map(grant).set(key, one)));
   return grants;
 }
 
+/** The fields that narrow a rule, each with its printed values, since a rule may list thousands. */
+const listConditions = memoize((rule: ValueMap) =>
+  [...rule]
+    .map(([key, value]) => ({ key, values: new Set(listValues(value).map(printContent)) }))
+    .filter(({ values }) => values.size > 0),
+);
+
 function allows(rule: ValueMap, grant: Grant): boolean {
-  return [...rule].every(([key, value]) => {
-    const values = listValues(value);
+  return listConditions(rule).every(({ key, values }) => {
     const wanted = grant.get(key);
     // RBAC has no wildcard for names.
-    const hasWildcard = key !== "resourceNames" && key !== "name" && values.includes("*");
-    return (
-      values.length === 0 || (wanted !== undefined && (hasWildcard || values.some((one) => equalValues(one, wanted))))
-    );
+    const hasWildcard = key !== "resourceNames" && key !== "name" && values.has('"*"');
+    return wanted !== undefined && (hasWildcard || values.has(wanted));
   });
 }
