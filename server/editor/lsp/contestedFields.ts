@@ -33,7 +33,7 @@ export interface ContestedFields {
     session: Session,
     uri: string,
     finding: ContestedFinding,
-    isOptional: boolean,
+    isOptional?: boolean,
   ): Promise<TriedField | undefined>;
   /** Simulates the offers of the fields that have no current trial, after a pause in typing. Debounced per file. */
   tryLater(uri: string, findings: readonly ContestedFinding[]): void;
@@ -83,7 +83,7 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
     session: Session,
     uri: string,
     finding: ContestedFinding,
-    isOptional: boolean,
+    isOptional = false,
   ): Promise<TriedField | undefined> {
     const tried = await session.tryField(uri, toFocus(finding), isOptional);
     if (tried === undefined) return undefined;

@@ -257,7 +257,8 @@ function planObjectFieldRemoval(
   const lostPaths = new Set(skipsRendering ? removedPaths : listFieldsNotRecreated(snapshot, removedPaths));
   const fields = rows.map((row) => ({ ...row, isRecreated: row.state === "ticked" && !lostPaths.has(row.path) }));
   const keptPaths = problem === undefined ? [] : listPossiblyAssignedFields(snapshot);
-  const keptAssignments = keptPaths.length === 0 ? [] : [{ object: name, names: keptPaths.map(nameFieldBriefly) }];
+  const keptAssignments =
+    keptPaths.length === 0 ? [] : [{ object: name, names: keptPaths.map((path) => nameFieldBriefly(path)) }];
   const isExportedLiveObject = isExportedFromCluster(snapshot);
   return { isExportedLiveObject, fields, edits, problems, unknownAppliers, pending, keptAssignments };
 }
