@@ -30,7 +30,7 @@ describe("a release without a values file", () => {
   test("gets no edit while its stored values are withheld", { timeout }, async () => {
     const { shell, runOnChart } = await install({ ...chart, values: "", installedWith: "--set persist=true" });
     await shell(hotfix);
-    const { code, stderr } = await runOnChart("resolve --choose image=take-theirs --write");
+    const { code, stderr } = await runOnChart("resolve --choose image=take-theirs --write --read-release=false");
     expect(code).not.toBe(0);
     expect(stderr).toContain("Add --read-release");
     expect(await shell("git status --porcelain")).toBe("");

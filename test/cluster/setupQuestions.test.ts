@@ -323,7 +323,7 @@ describe("a values file without its chart", () => {
     return { ...site, upgrade };
   }
 
-  test("is checked with the release's copy, which a pipeline gets only on request", async () => {
+  test("is checked with the release's copy, in a pipeline too", async () => {
     const { kubectl, check, open } = await install("asked-copy");
     await kubectl("scale deployment/asked-copy --replicas=5");
     const edited = await open("prod.yaml");
@@ -331,8 +331,10 @@ describe("a values file without its chart", () => {
     expect(await edited.accept()).toContain("chart: installed");
     await edited.expectSquiggle("will fail");
     await edited.viewWith("fail default/asked-copy");
-    expect((await check("-R -f . --read-release")).stdout).toContain("will fail");
-    expect((await check("-R -f .")).stdout).toContain("its chart is in release asked-copy, which was not read");
+    expect((await check("-R -f .")).stdout).toContain("will fail");
+    expect((await check("-R -f . --read-release=false")).stdout).toContain(
+      "its chart is in release asked-copy, which was not read",
+    );
   });
 
   test("follows a new revision, and does not trust the defaults that it may have overwritten", async () => {

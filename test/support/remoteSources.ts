@@ -75,7 +75,7 @@ export interface ChartRepository extends LoopbackServer {
 
 /** With `login` ("user:password") it requires basic authentication. */
 export async function startChartRepository(login?: string): Promise<ChartRepository> {
-  const entries: Record<string, object[]> = {};
+  const entries: Record<string, Record<string, unknown>[]> = {};
   const archives = new Map<string, Buffer>();
   const server = await startHttpServer(({ url = "", headers }, response) => {
     const body = url === "/index.yaml" ? JSON.stringify({ apiVersion: "v1", entries }) : archives.get(url);
@@ -88,7 +88,7 @@ export async function startChartRepository(login?: string): Promise<ChartReposit
       const archive = Buffer.isBuffer(files) ? files : packChart(name, version, files);
       archives.set(`/${url}`, archive);
       entries[name] = [
-        ...(entries[name] ?? []),
+        ...(entries[name] ?? []).filter((entry) => entry.version !== version),
         { apiVersion: "v2", name, version, urls: [url], digest: sha256(archive) },
       ];
     },

@@ -85,7 +85,7 @@ export function createTargetResolver(
     if (chosenSetting === "kubeconfig") return { chosenBy: { origin, of: chosenSetting } };
     if (context === undefined) return {};
     if (context !== settings["cluster.context"])
-      return { chosenBy: { origin: rules?.file ?? origin, of: "context" as const } };
+      return { chosenBy: { origin: rules?.contextFile ?? rules?.file ?? origin, of: "context" as const } };
     return chosenSetting === undefined ? {} : { chosenBy: { origin, of: chosenSetting } };
   }
 
@@ -112,7 +112,9 @@ export function createTargetResolver(
         namespace !== undefined && namespace !== settingsNamespace ? { namespaceFrom: "path" as const } : {};
       if (!getSessionConfig().trusted)
         return { kubeconfig: undefined, context: undefined, namespace, ...namespaceOrigin };
-      const context = pickByPrecedence(settings["cluster.context"] || undefined, rules?.context);
+      const context = rules?.contextFile
+        ? rules.context
+        : pickByPrecedence(settings["cluster.context"] || undefined, rules?.context);
       const kubeconfig = settings["cluster.kubeconfig"] || undefined;
       const target = { kubeconfig, context, namespace, ...namespaceOrigin };
       const [insteadOf, override] =

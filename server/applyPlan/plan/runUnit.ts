@@ -3,12 +3,14 @@
  * is not modified, so the simulation of a commit can run the same unit again.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { describeScopeFlag } from "../../../shared/ownership/model/nextStep.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
 import {
   type ApplyStep,
   type DeployerConfig,
   findDeployer,
   getObjectId,
+  isChange,
   leaveUnstarted,
   startsNothing,
   stopByFailure,
@@ -19,7 +21,7 @@ import {
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { createUnitFinding } from "../builds/unitFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { PredictedUnit, RuleSettings } from "../types/plan.ts";
+import type { Gap, PredictedUnit, RuleSettings } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import { willUnitFail } from "./summary.ts";
 import { isUncertain, withTiming } from "./timing.ts";
@@ -34,6 +36,36 @@ export interface Hold {
 }
 
 export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
+  const config = { controller: unit.unit.deployer };
+  const result = simulateRun(unit, hold);
+  // `runComparedUnit` has the live settings of a deployer that compares.
+  if (unit.isSetAside || findDeployer(config)?.decidesByComparison) return result;
+  return withUnpredicted(
+    result,
+    config,
+    unit.objects.map((object) => toStep(object)),
+  );
+}
+
+/** Adds a gap for each setting that is not predicted. It hides no object, and matters only if something is applied. */
+function withUnpredicted(unit: PredictedUnit, config: DeployerConfig, steps: readonly ApplyStep[]): PredictedUnit {
+  if (startsNothing(unit.decision) || !steps.some(isChange)) return unit;
+  const gaps = (findDeployer(config)?.listUnpredicted?.(config, steps) ?? [])
+    .map((setting) => `${setting}, which is not predicted`)
+    .filter((reason) => !unit.gaps.some((gap) => gap.reason === reason))
+    .map(
+      (reason): Gap => ({
+        cause: "unsupported",
+        kinds: [],
+        reason,
+        nextStep: `Check that yourself, or accept it with ${describeScopeFlag("unsupported")}`,
+        ...unit.unit.declaredAt,
+      }),
+    );
+  return gaps.length === 0 ? unit : { ...unit, gaps: [...unit.gaps, ...gaps] };
+}
+
+function simulateRun(unit: PredictedUnit, hold: Hold | undefined): PredictedUnit {
   const { decision, deployment } = unit;
   const controller = unit.unit.deployer;
   if (unit.isSetAside) return unit;
@@ -102,12 +134,10 @@ export function runComparedUnit(
   });
   if (result === undefined) return unit;
   const { objects, findings } = recordRun(unit, steps, result, settings);
-  return {
-    ...unit,
-    ...(result.decision && { decision: result.decision }),
-    objects,
-    findings: [...unit.findings, ...findings],
-  };
+  const decided = { ...unit, ...(result.decision && { decision: result.decision }) };
+  return withUnpredicted({ ...decided, objects, findings: [...unit.findings, ...findings] }, config, [
+    ...steps.values(),
+  ]);
 }
 
 function runFailedBuild(unit: PredictedUnit): PredictedUnit {

@@ -58,10 +58,12 @@ function selectNamedProgram(
  * inside the repository is never run.
  */
 export function createToolEnvironment(
-  { chart }: Pick<CheckOptions, "chart">,
+  { chart, deployCommand }: Pick<CheckOptions, "chart" | "deployCommand">,
   { variables }: Pick<CliEnvironment, "variables">,
 ): NodeJS.ProcessEnv {
   const env = { ...process.env, ...variables };
   if (chart !== undefined) env[toolPathEnvVariables.helm] ||= findProgramOutsideRoots("helm", [], env);
+  const repositoryCache = deployCommand?.flags.findLast(({ flag }) => flag.name === "repository-cache")?.value;
+  if (typeof repositoryCache === "string") env.HELM_REPOSITORY_CACHE = repositoryCache;
   return env;
 }

@@ -26,7 +26,7 @@ export function toWorkspaceOptions(
 ): WorkspaceOptions {
   const loadCluster = async (): Promise<Cluster> => {
     const client = await environment.cluster(options.requestTimeoutMs, options.impersonation);
-    return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client);
+    return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client, options.context);
   };
   const roots = filesOptions.repositoryRoots ?? filesOptions.roots;
   return {
@@ -69,10 +69,13 @@ export function readKubercForRun({ variables }: Pick<CliEnvironment, "variables"
 }
 
 /** Refuses contexts chosen by the repository, so that credentials are sent there only with the user's consent. */
-function refuseProjectConfigContexts(cluster: Cluster): Cluster {
+function refuseProjectConfigContexts(cluster: Cluster, ownContext: string | undefined): Cluster {
   const describe: Cluster["describe"] = (target) => {
     const { context = "", chosenBy } = target;
-    return chosenBy?.of === "context"
+    if (chosenBy?.of !== "context") return cluster.describe(target);
+    // The context that the command uses anyway needs no consent.
+    const own = cluster.describe({ kubeconfig: target.kubeconfig, context: ownContext, namespace: undefined });
+    return "problem" in own || own.context !== context
       ? { problem: `belongs to ${context}; add --context ${context}`, nextStep: `Check it with --context ${context}` }
       : cluster.describe(target);
   };

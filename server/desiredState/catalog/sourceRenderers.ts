@@ -1,7 +1,7 @@
 /** Runs the renderers of charts and kustomizations for a unit, with the options of its workspace and cluster. */
 
 import path from "node:path";
-import { findConfinedRoot, isWithin, type WorkspaceFiles } from "../../io/files/public.ts";
+import { findConfinedRoot, isWithin, type ResolvedProjectConfig, type WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
 import type { UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
@@ -16,6 +16,7 @@ import { throwRenderError } from "../render/refusals.ts";
 import type { UnitRenderContext } from "./model.ts";
 import { findReleasePostRenderer } from "./postRenderers.ts";
 import type { ChartClusterLookup } from "./renderings.ts";
+import { toChartSource } from "./units.ts";
 
 export interface SourceRenderers {
   /** Renders a release, with its post-renderer. `rootFolder` is the chart's repository, by default the enclosing one. */
@@ -63,15 +64,23 @@ export function createSourceRenderers(
   });
 
   async function renderChart(
-    unit: ApplyUnit,
-    request: ReleaseRequest,
+    declaredUnit: ApplyUnit,
+    declaredRequest: ReleaseRequest,
     context: UnitRenderContext,
     rootFolder?: string,
   ) {
-    const { deployer, declaredAt } = unit;
-    const entryFile = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
+    const { deployer, declaredAt } = declaredUnit;
+    const entryFile = declaredRequest.remote === undefined ? findChartFile(declaredRequest.chart) : declaredAt.file;
+    const rules = addDeclaredContext(files.getRules(entryFile), declaredRequest, declaredAt.file);
+    const request = rules ? { ...declaredRequest, rules } : declaredRequest;
+    const unit = rules ? { ...declaredUnit, source: toChartSource(request) } : declaredUnit;
     const isHelmCliRelease = unit.declaration === undefined && unit.source.kind === "chart" && !unit.isBootstrap;
-    const targetNamespace = isHelmCliRelease ? await getChartTargets()?.findNamespace(unit, request.name) : undefined;
+    // helmfile passes no namespace for a release without one, so Helm takes that of the context.
+    const leavesNamespaceToHelm = deployer === undefined && unit.declaration !== undefined && !request.namespace;
+    const targetNamespace =
+      isHelmCliRelease || leavesNamespaceToHelm
+        ? await getChartTargets()?.findNamespace(unit, request.name)
+        : undefined;
     const release = {
       ...request,
       namespace: targetNamespace ?? request.namespace ?? files.getRules(entryFile)?.namespace ?? "default",
@@ -136,4 +145,21 @@ export function createSourceRenderers(
   }
 
   return { renderChart, renderKustomization, buildKustomization, findRepositoryRoot };
+}
+
+/** Gives a release's own context the place of one in `.field-ownership.yaml`, so that it needs the same consent. */
+function addDeclaredContext(
+  rules: ResolvedProjectConfig | undefined,
+  { contexts = [] }: ReleaseRequest,
+  file: string,
+): ResolvedProjectConfig | undefined {
+  if (contexts.length === 0) return undefined;
+  // No kubeconfig has a context "a or b", so the release is not checked until the user chooses one.
+  return {
+    file,
+    warnings: [],
+    ...rules,
+    context: contexts.join(" or "),
+    ...(contexts.length === 1 && { contextFile: file }),
+  };
 }

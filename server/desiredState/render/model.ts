@@ -38,6 +38,8 @@ export interface Rendering {
   readonly chartSecrets?: Secrets;
   /** Set if a chart got the real credentials among its stored values. */
   readonly hasStoredCredentials?: true;
+  /** Set if `HELM_DRIVER` says where the release is kept, so that it cannot be anywhere else. */
+  readonly hasNamedDriver?: true;
   /** For a trial: the flags that the real upgrade needs to render the same. */
   readonly neededFlags?: NeededFlags;
   /** For a chart: how many keys its templates print twice in one map. Helm keeps the last. */

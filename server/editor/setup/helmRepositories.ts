@@ -1,9 +1,9 @@
 /** Searches the indexes that `helm repo add` and `helm repo update` have left on this machine. Nothing is downloaded. */
 
-import os from "node:os";
 import path from "node:path";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { listFolder, readRegularFile } from "../../io/files/public.ts";
+import { findRepositoryCache } from "../../io/remoteSources/public.ts";
 
 /** Beside each index, Helm lists the names of its charts. */
 const nameListSuffix = "-charts.txt";
@@ -25,11 +25,4 @@ export async function findInHelmRepositories(name: string, version: string): Pro
       references.push(`${repository}/${name}`);
   }
   return references.length === 1 ? references[0] : undefined;
-}
-
-/** Counterpart in Go: `helmpath.CachePath`. */
-function findRepositoryCache(env: NodeJS.ProcessEnv): string {
-  const homeCache = path.join(os.homedir(), process.platform === "darwin" ? "Library/Caches" : ".cache");
-  const cache = env.XDG_CACHE_HOME || (process.platform === "win32" ? os.tmpdir() : homeCache);
-  return env.HELM_REPOSITORY_CACHE || path.join(env.HELM_CACHE_HOME || path.join(cache, "helm"), "repository");
 }

@@ -28,6 +28,8 @@ export const projectConfigName = ".field-ownership.yaml";
 export interface ResolvedProjectConfig extends Omit<PathRule, "path"> {
   /** The path of the `.field-ownership.yaml`. */
   readonly file: string;
+  /** The helmfile that names `context`, if one does. That is where the release is deployed, whatever a setting says. */
+  readonly contextFile?: string;
   /** The path pattern of the entry that sets the field manager. */
   readonly managerPath?: string;
   /** Why the config is unusable, such as "clusters/.field-ownership.yaml, line 3: paths must be a list". */

@@ -35,6 +35,9 @@ export interface StoredRelease {
   readonly deployedAt?: number | undefined;
 }
 
+/** With `HELM_DRIVER=configmap`, a ConfigMap takes the place of each Secret. */
+type RecordKind = "Secret" | "ConfigMap";
+
 interface DecodingLimit {
   readonly bytes: number;
   readonly values: number;
@@ -71,10 +74,11 @@ export async function decodeUpgradeSecrets(
   { current, newest }: UpgradeSecrets,
   limit: DecodingLimit,
   withValues: boolean,
+  kind: RecordKind = "Secret",
 ): Promise<StoredRelease | undefined> {
-  const release = await decodeReleaseSecret(current, limit, withValues);
+  const release = await decodeReleaseSecret(current, limit, withValues, kind);
   if (release === undefined || newest === current) return release;
-  const laterRelease = await decodeReleaseSecret(newest, limit, false);
+  const laterRelease = await decodeReleaseSecret(newest, limit, false, kind);
   if (laterRelease === undefined) return undefined;
   const laterRevision = { number: readRevisionNumber(newest), isServerSide: laterRelease.isServerSide === true };
   return { ...release, laterRevision };
@@ -88,9 +92,11 @@ export async function decodeReleaseSecret(
   secret: Value,
   limit: DecodingLimit,
   withValues: boolean,
+  kind: RecordKind = "Secret",
 ): Promise<StoredRelease | undefined> {
+  const data = stringAt(secret, "data", "release") ?? "";
   const gzippedRelease = Buffer.from(
-    Buffer.from(stringAt(secret, "data", "release") ?? "", "base64").toString("latin1"),
+    kind === "Secret" ? Buffer.from(data, "base64").toString("latin1") : data,
     "base64",
   );
   const jsonBytes = await promisify(gunzip)(gzippedRelease, { maxOutputLength: limit.bytes }).catch(() => undefined);

@@ -3,6 +3,7 @@
  * command, a plugin's scheme or a local path.
  */
 import { FetchError } from "./fetchError.ts";
+import type { LocalIndex } from "./localIndexes.ts";
 import type { RemoteSource } from "./model.ts";
 import { isVersionRange } from "./versionRanges.ts";
 
@@ -22,6 +23,8 @@ export interface SourceAddress {
   readonly version: string;
   /** Set if `version` is a semver range for Git tags. Names the tool whose rules select the tag. */
   readonly rangeOf?: "flux" | "argo" | undefined;
+  /** For a chart that is named as `REPO/NAME`, the index in which Helm looks it up. */
+  readonly localIndex?: LocalIndex | undefined;
 }
 
 export const gitProtocols: readonly string[] = ["https:", "http:", "ssh:", "git:"];
@@ -92,18 +95,21 @@ function validateAddressField(text: string, pattern: RegExp, fieldLabel: string)
 /** Whether the address always means the same content, so that a cached copy never needs a refresh. */
 export function isImmutableAddress({ kind, version, rangeOf }: SourceAddress): boolean {
   if (rangeOf !== undefined) return false;
-  return kind === "git"
-    ? /^[\da-f]{40}$/.test(version)
-    : /^(?:v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$|sha256:)/.test(version);
+  return kind === "git" ? /^[\da-f]{40}$/.test(version) : version.startsWith("sha256:");
+}
+
+export function namesChartVersion({ kind, version }: SourceAddress): boolean {
+  return (kind === "repository" || kind === "oci") && /^v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/.test(version);
 }
 
 /**
- * Whether a Git tag or a file's URL contains a full version number, such as 1.2.3. The content behind such a name could
- * be replaced, but by convention it is not.
+ * Whether a chart's version, a Git tag or a file's URL has a full version number, such as 1.2.3. The content behind such
+ * a name can be replaced, but by convention it is not.
  */
-export function namesRelease({ kind, url, version, rangeOf }: SourceAddress): boolean {
+export function namesRelease(address: SourceAddress): boolean {
+  const { kind, url, version, rangeOf } = address;
   const name = kind === "file" ? url.pathname : kind === "git" && rangeOf === undefined ? version : "";
-  return /\d\.\d{1,9}\.\d/.test(name);
+  return namesChartVersion(address) || /\d\.\d{1,9}\.\d/.test(name);
 }
 
 export function describeAddress({ kind, url, chart, version }: SourceAddress): string {

@@ -12,7 +12,7 @@ import { createSemaphore } from "../async/semaphore.ts";
 import { pathExists } from "../files/git/repository.ts";
 import { findStats, readRegularFile } from "../files/regularFile.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
-import type { SourceAddress } from "./address.ts";
+import { namesChartVersion, type SourceAddress } from "./address.ts";
 import { FetchError } from "./fetchError.ts";
 import { type FetchContext, type FetchResult, sha256 } from "./fetcher.ts";
 
@@ -20,6 +20,8 @@ export interface CachedSource {
   readonly path: string;
   readonly resolved: string;
   readonly fetchedAt: number;
+  /** For a chart, the SHA-256 of its archive. */
+  readonly digest: string;
 }
 
 export interface SourceCache {
@@ -41,8 +43,15 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
   const entriesFolder = path.join(folder, "entries");
   const tmpFolder = path.join(folder, "tmp");
   const publishLock = createSemaphore(1);
-  const getAddressRefFile = ({ kind, url, chart, version, rangeOf }: SourceAddress): string =>
-    path.join(refsFolder, sha256(JSON.stringify([kind, url, chart, version, ...(rangeOf ? [rangeOf] : [])])));
+  function getAddressRefFile(address: SourceAddress): string {
+    const { kind, url, chart, version, rangeOf, localIndex } = address;
+    // Helm's local index may resolve a range to another version than the repository does.
+    const resolvedBy = rangeOf ?? (namesChartVersion(address) ? undefined : localIndex?.file);
+    return path.join(
+      refsFolder,
+      sha256(JSON.stringify([kind, url, chart, version, ...(resolvedBy ? [resolvedBy] : [])])),
+    );
+  }
   // Errors are ignored so that a read-only cache, such as one in a CI image, is still usable.
   const markEntryUsed = (entryName: string): Promise<void> =>
     utimes(path.join(entriesFolder, entryName), new Date(), new Date()).catch(() => undefined);
@@ -51,11 +60,11 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
     const text = await readRegularFile(getAddressRefFile(address), 4096).then(String, () => undefined);
     // An unreadable entry is a miss, so the source counts as not fetched.
     if (text === undefined) return undefined;
-    const [, entry, name = "", resolved = "", fetchedAt] =
-      /^(\w+-\d+)\/(\w[\w.-]*) (\S+) (\d{1,15})\n$/.exec(text) ?? [];
+    const [, entry, name = "", resolved = "", fetchedAt, digest = "unknown"] =
+      /^(\w+-\d+)\/(\w[\w.-]*) (\S+) (\d{1,15})(?: (\w+))?\n$/.exec(text) ?? [];
     if (entry === undefined) return undefined;
     await markEntryUsed(entry);
-    const source = { path: path.join(entriesFolder, entry, name), resolved, fetchedAt: Number(fetchedAt) };
+    const source = { path: path.join(entriesFolder, entry, name), resolved, fetchedAt: Number(fetchedAt), digest };
     return (await pathExists(source.path)) ? source : undefined;
   }
 
@@ -114,9 +123,9 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
         const entryName = `${sha256(`${address.url.href} ${name} ${digest}`).slice(0, 24)}-${bytes}`;
         await publishLock.run(() => moveEntryIntoCache(destination, entryName, fetchResult));
         const fetchedAt = Date.now();
-        await writeFile(path.join(workFolder, "ref"), `${entryName}/${name} ${resolved} ${fetchedAt}\n`);
+        await writeFile(path.join(workFolder, "ref"), `${entryName}/${name} ${resolved} ${fetchedAt} ${digest}\n`);
         await rename(path.join(workFolder, "ref"), getAddressRefFile(address));
-        return { path: path.join(entriesFolder, entryName, name), resolved, fetchedAt };
+        return { path: path.join(entriesFolder, entryName, name), resolved, fetchedAt, digest };
       }, tmpFolder);
     },
   };

@@ -12,7 +12,7 @@ import { writeFiles } from "../files/temporaryFolder.ts";
 import type { SourceAddress } from "./address.ts";
 import { unpackTgzArchive } from "./archive.ts";
 import type { ShareChartIndex } from "./chartIndexes.ts";
-import { FetchError, parseFetchToolError, vendorSourceAdvice } from "./fetchError.ts";
+import { FetchError, parseFetchToolError, VersionGoneError, vendorSourceAdvice } from "./fetchError.ts";
 import {
   createTooLargeError,
   type FetchContext,
@@ -22,6 +22,7 @@ import {
   sha256,
   sumDiskUsage,
 } from "./fetcher.ts";
+import { listsDigest, readLocalIndex } from "./localIndexes.ts";
 import { selectStorableNames } from "./windowsNames.ts";
 
 /** The URLs of the repositories that the user added with `helm repo add`, by name. */
@@ -63,12 +64,21 @@ export async function fetchChart(
   throw toPullError(result.stderr, address, context);
 }
 
-function toPullError(stderr: string, { kind, url }: SourceAddress, { scratch }: HelmRunContext): FetchError {
+function toPullError(
+  stderr: string,
+  { kind, url, localIndex }: SourceAddress,
+  { scratch }: HelmRunContext,
+): FetchError {
   const loginCommand =
     kind === "oci" ? `helm registry login ${url.host}` : `helm repo add NAME ${url.href} --username USER`;
-  // Helm's advice to update the repository does not help, since the index was just downloaded.
-  const message = stderr.replaceAll(scratch, "").replace(". (try 'helm repo update')", "");
-  return parseFetchToolError(message, `Log in with "${loginCommand}"`);
+  const [message = "", updateAdvice] = stderr.replaceAll(scratch, "").split(". (try 'helm repo update')");
+  const error = parseFetchToolError(message + (updateAdvice ?? ""), `Log in with "${loginCommand}"`);
+  // Helm's advice to update the repository does not help with an index that was just downloaded.
+  if (localIndex === undefined || updateAdvice === undefined) return error;
+  return new VersionGoneError(
+    error.message,
+    `Run "helm repo update ${localIndex.repository}", or correct the name or the version`,
+  );
 }
 
 async function pullFromRegistry(
@@ -95,7 +105,7 @@ async function pullFromRegistry(
 async function pullFromRepository(
   address: SourceAddress,
   pullArgs: readonly string[],
-  { urlsByName, shareIndex }: HelmRepositories,
+  repositories: HelmRepositories,
   context: HelmRunContext,
 ): Promise<ProgramResult> {
   if (address.version.startsWith("sha256:")) throw new FetchError("only OCI charts have digests", "Use a version");
@@ -103,10 +113,34 @@ async function pullFromRepository(
   // An archive needs no index. Helm would search those of all added repositories for it, which the private cache lacks.
   if (address.chart.endsWith(".tgz"))
     return runHelm([...pullArgs, "--repository-config=none.yaml", "--", `${url}/${address.chart}`], context);
+  const { name, configArgs, index } = await openRepository(address, repositories, context);
+  await writeFiles(new Map([[getIndexFile(name), index]]), context.scratch);
+  return runHelm([...pullArgs, ...configArgs, "--", `${name}/${address.chart}`], context);
+}
+
+/** Whether the repository's current index still lists the archive with this digest. */
+export async function isStillPublished(
+  address: SourceAddress,
+  digest: string,
+  repositories: HelmRepositories,
+  context: HelmRunContext,
+): Promise<boolean> {
+  return listsDigest((await openRepository(address, repositories, context)).index, digest) === true;
+}
+
+/** Names the repository for Helm, and reads its index: Helm's local one if the address has that, or else a fresh one. */
+async function openRepository(
+  address: SourceAddress,
+  { urlsByName, shareIndex }: HelmRepositories,
+  context: HelmRunContext,
+): Promise<{ readonly name: string; readonly configArgs: readonly string[]; readonly index: Buffer }> {
+  const { localIndex } = address;
+  if (localIndex !== undefined)
+    return { name: localIndex.repository, configArgs: [], index: await readLocalIndex(localIndex) };
+  const url = normalizeRepositoryUrl(address.url.href);
   const [addedName] = [...urlsByName].find(([, candidate]) => normalizeRepositoryUrl(candidate) === url) ?? [];
   const name = addedName ?? "repository";
   const configArgs = addedName === undefined ? ["--repository-config=repositories.yaml"] : [];
-  const indexFile = path.join(helmCacheName, `${path.basename(name)}-index.yaml`);
   await writeFiles(
     new Map([["repositories.yaml", JSON.stringify({ repositories: [{ name, url }] })]]),
     context.scratch,
@@ -116,10 +150,13 @@ async function pullFromRepository(
     // When `helm repo update` fails, it prints the cause on stdout, and older versions still exit with 0.
     if (exitCode !== 0 || output.includes("Unable to get an update"))
       throw toPullError(`${output.toString().slice(0, 4000)}\n${stderr}`, address, context);
-    return readWithinLimit(path.join(context.scratch, indexFile), context.limits.chart.maxBytes);
+    return readWithinLimit(path.join(context.scratch, getIndexFile(name)), context.limits.chart.maxBytes);
   });
-  await writeFiles(new Map([[indexFile, index]]), context.scratch);
-  return runHelm([...pullArgs, ...configArgs, "--", `${name}/${address.chart}`], context);
+  return { name, configArgs, index };
+}
+
+function getIndexFile(repositoryName: string): string {
+  return path.join(helmCacheName, `${path.basename(repositoryName)}-index.yaml`);
 }
 
 /** Strips a trailing slash and any credentials from a repository URL. */

@@ -57,8 +57,10 @@ function applyMirror({ mirrors }: FetchPolicy, address: SourceAddress): SourceAd
       mirrorProtocolsByKind[address.kind],
       address.kind === "file",
     );
-    if (address.kind !== "repository" || url.protocol !== "oci:") return { ...address, url, scpForm: undefined };
-    return { ...address, kind: "oci", url: new URL(`${url.href}/${address.chart}`), chart: "" };
+    // Helm's local index has the addresses that the mirror replaces.
+    const mirrored = { ...address, scpForm: undefined, localIndex: undefined };
+    if (address.kind !== "repository" || url.protocol !== "oci:") return { ...mirrored, url };
+    return { ...mirrored, kind: "oci", url: new URL(`${url.href}/${address.chart}`), chart: "" };
   } catch (error) {
     throw error instanceof FetchError
       ? new FetchError(`the mirror of ${match.from} cannot be used: ${error.message}`, error.nextStep)

@@ -12,6 +12,7 @@ import { withTemporaryFolder } from "../files/temporaryFolder.ts";
 import {
   describeAddress,
   isImmutableAddress,
+  namesChartVersion,
   namesRelease,
   parseSourceAddress,
   type SourceAddress,
@@ -21,6 +22,7 @@ import { createChartIndexSharing } from "./chartIndexes.ts";
 import {
   fetchChart,
   type HelmRepositoryUrlsByName,
+  isStillPublished,
   listHelmRepositories,
   normalizeRepositoryUrl,
 } from "./fetchChart.ts";
@@ -28,6 +30,7 @@ import { FetchError, HostNotAllowedError, VersionGoneError } from "./fetchError.
 import { defaultFetchLimits, type FetchContext, type FetchLimits } from "./fetcher.ts";
 import { fetchFile } from "./fetchFile.ts";
 import { fetchGit } from "./fetchGit.ts";
+import { findLocalIndex, listsDigest, readLocalIndex } from "./localIndexes.ts";
 import type { RemoteSource, RemoteSourceResolver, SourceLookupResult, StaleSource } from "./model.ts";
 import { authorizeAddress } from "./policy.ts";
 
@@ -95,40 +98,57 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   /**
    * Replaces the name of one of the user's Helm repositories by its address, so that consent and mirrors apply to it.
    */
-  async function expandRepositoryAlias(source: RemoteSource): Promise<RemoteSource> {
-    if (source.kind !== "chart") return source;
-    const [, name] = /^(?:@|alias:)?(\w[\w.-]{0,99})$/.exec(source.repository) ?? [];
-    if (name === undefined) return source;
+  async function toAddress(source: RemoteSource): Promise<SourceAddress> {
+    const [, prefix, name] = (source.kind === "chart" && /^(@|alias:)?(\w[\w.-]{0,99})$/.exec(source.repository)) || [];
+    if (source.kind !== "chart" || name === undefined) return parseSourceAddress(source);
     const repository = (await getHelmRepositories()).get(name);
     if (repository === undefined)
       throw new FetchError(`Helm has no repository named ${name}`, `Run "helm repo add ${name} URL"`);
-    return { ...source, repository: normalizeRepositoryUrl(repository) };
+    // The prefix marks a chart's dependency, for which Helm refreshes the index first.
+    const localIndex = prefix === undefined ? await findLocalIndex(name, env) : undefined;
+    return { ...parseSourceAddress({ ...source, repository: normalizeRepositoryUrl(repository) }), localIndex };
   }
 
   /** Starts a download. Throws a `HostNotAllowedError` synchronously if the host is not allowed. */
-  function fetchIntoCache(address: SourceAddress, onRedirect: (host: string) => void): Promise<CachedSource> {
+  function fetchIntoCache(
+    address: SourceAddress,
+    cachedSource: CachedSource | undefined,
+    onRedirect: (host: string) => void,
+  ): Promise<CachedSource> {
     const authorizedAddress = authorizeAddress(policy, address);
     options.onDownload?.(describeAddress(address));
-    return fetchSemaphore.run(() =>
-      cache.store(address, async (folders) => {
-        if (authorizedAddress.kind === "git")
-          return fetchGit(authorizedAddress, { ...context, ...folders, onRedirect });
-        if (authorizedAddress.kind === "file")
-          return fetchFile(authorizedAddress, { ...context, ...folders, onRedirect });
-        return fetchChart(
-          authorizedAddress,
-          { urlsByName: await getHelmRepositories(), shareIndex },
-          { ...context, ...folders },
+    return fetchSemaphore.run(async () => {
+      const { kind } = authorizedAddress;
+      if (kind === "git" || kind === "file") {
+        const fetch = kind === "git" ? fetchGit : fetchFile;
+        return cache.store(address, (folders) => fetch(authorizedAddress, { ...context, ...folders, onRedirect }));
+      }
+      const repositories = { urlsByName: await getHelmRepositories(), shareIndex };
+      const isCurrent = ({ digest }: CachedSource): Promise<boolean> =>
+        withTemporaryFolder((scratch) =>
+          isStillPublished(authorizedAddress, digest, repositories, { ...context, scratch }),
         );
-      }),
-    );
+      if (cachedSource && kind === "repository" && namesChartVersion(address) && (await isCurrent(cachedSource)))
+        return cachedSource;
+      return cache.store(address, (folders) => fetchChart(authorizedAddress, repositories, { ...context, ...folders }));
+    });
+  }
+
+  /** Reads the cache. For an exact version, Helm's local index tells without a request whether the copy is its chart. */
+  async function readCache(address: SourceAddress): Promise<{ cachedSource?: CachedSource; isCurrent?: boolean }> {
+    const cachedSource = await cache.read(address);
+    if (cachedSource === undefined) return {};
+    const { localIndex } = address;
+    const index = localIndex && namesChartVersion(address) && (await readLocalIndex(localIndex).catch(() => undefined));
+    const isListed = index ? listsDigest(index, cachedSource.digest) : undefined;
+    if (isListed !== undefined) return isListed ? { cachedSource, isCurrent: true } : {};
+    const cutoff = Math.max(maxAgeMs === undefined ? createdAt : Date.now() - maxAgeMs, localIndex?.updatedAt ?? 0);
+    return { cachedSource, isCurrent: isImmutableAddress(address) || cachedSource.fetchedAt > cutoff };
   }
 
   async function lookUpOrFetch(address: SourceAddress): Promise<SourceLookupState> {
-    const cachedSource = await cache.read(address);
-    const freshnessCutoff = maxAgeMs === undefined ? createdAt : Date.now() - maxAgeMs;
-    if (cachedSource !== undefined && (isImmutableAddress(address) || cachedSource.fetchedAt > freshnessCutoff))
-      return { current: toCachedLookup(address, cachedSource) };
+    const { cachedSource, isCurrent } = await readCache(address);
+    if (cachedSource !== undefined && isCurrent) return { current: toCachedLookup(address, cachedSource) };
     const redirectHosts = new Set<string>();
     const describeDownload = (): string =>
       describeAddress(address) +
@@ -146,7 +166,10 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
       return toCachedLookup(address, cachedSource, stale);
     };
     try {
-      const pending = fetchIntoCache(address, (host) => redirectHosts.add(host)).then(toFetchedLookup, fallBackToCache);
+      const pending = fetchIntoCache(address, cachedSource, (host) => redirectHosts.add(host)).then(
+        toFetchedLookup,
+        fallBackToCache,
+      );
       const inProgressLookup: SourceLookupResult = {
         state: "missing",
         reason: `${describeAddress(address)} is being fetched`,
@@ -193,7 +216,7 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
 
   async function startLookup(source: RemoteSource): Promise<SourceLookupState> {
     try {
-      return await getSharedLookup(parseSourceAddress(await expandRepositoryAlias(source)));
+      return await getSharedLookup(await toAddress(source));
     } catch (error) {
       return { current: toMissingLookup(`the remote ${source.kind === "git" ? "repository" : source.kind}`, error) };
     }
@@ -214,11 +237,12 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
 }
 
 function toCachedLookup(address: SourceAddress, cachedSource: CachedSource, stale?: StaleSource): SourceLookupResult {
-  if (isImmutableAddress(address)) return { state: "cached", ...cachedSource };
+  const { digest: _digest, ...location } = cachedSource;
+  const isExact = isImmutableAddress(address) || namesChartVersion(address);
   return {
     state: "cached",
-    ...cachedSource,
-    note: describeResolution(describeAddress(address), cachedSource),
+    ...location,
+    ...(!isExact && { note: describeResolution(describeAddress(address), cachedSource) }),
     ...(stale && { stale }),
   };
 }

@@ -34,8 +34,13 @@ export function createHelmReleaseReader(
   let pendingRead: Promise<ReleaseReadResult | undefined> | undefined;
   let isLoaded = false;
 
-  const readOnce = (release: HelmRelease): Promise<ReleaseReadResult | undefined> =>
-    (pendingRead ??= reader.readLastRelease(unit, release, readReleases !== undefined));
+  // Only its rendering shows the context of a helmfile's release.
+  const readOnce = (release: HelmRelease | Release): Promise<ReleaseReadResult | undefined> =>
+    (pendingRead ??= reader.readLastRelease(
+      "contexts" in release ? { ...unit, source: { kind: "chart", release } } : unit,
+      release,
+      readReleases !== undefined,
+    ));
 
   const readLastRelease: NonNullable<RenderContext["readLastRelease"]> = async (release) => {
     const result = await readOnce(release);

@@ -46,6 +46,7 @@ import {
   syncOptionsKey,
 } from "./sync/syncOptions.ts";
 import { listSyncWindowWarnings } from "./sync/syncWindows.ts";
+import { listUnpredictedSyncSettings } from "./sync/unpredicted.ts";
 import { findFirstSyncAnnotations, findTrackingApplication, findTrackingLabels } from "./tracking.ts";
 import { isVersionAtLeast } from "./version.ts";
 
@@ -95,6 +96,7 @@ export const argoApplicationDeployer: Deployer = {
       "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
     rollbackStep: "Remove ServerSideApply=true first, and sync once.",
   },
+  listUnpredicted: listUnpredictedSyncSettings,
 };
 
 /** The keys of the objects that hold the settings of an Application, such as argocd-cm. */

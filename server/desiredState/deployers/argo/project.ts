@@ -147,7 +147,7 @@ export function findWindowRefusal(config: DeployerConfig): (ProjectRefusal & { r
  * The possible AppProjects after the commit: the planned spec if there is one, or else the repository's definitions, or
  * else the live project.
  */
-function listProjects({ controller, commit, project }: DeployerConfig): readonly (Value | undefined)[] {
+export function listProjects({ controller, commit, project }: DeployerConfig): readonly (Value | undefined)[] {
   const storedSpec = commit?.projectSpec;
   return storedSpec === undefined ? (controller?.writtenProjects ?? [project]) : [new Map([["spec", storedSpec]])];
 }

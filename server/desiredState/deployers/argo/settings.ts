@@ -2,7 +2,7 @@
 
 import { asMap, isList, isMap, listAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
-import { type ApplyRequest, identifyObject } from "../deployer.ts";
+import { type ApplyRequest, type DeployerConfig, identifyObject } from "../deployer.ts";
 import { matchesArgoGlob } from "../globs.ts";
 import { parseFirstYamlValue } from "../locatedFields.ts";
 
@@ -75,9 +75,16 @@ const listKeys = ["apiGroups", "kinds", "clusters", "jsonPointers", "jqPathExpre
  * filter can be limited to cluster addresses that only Argo CD knows. Also warns of a setting that cannot be read.
  */
 export function listSettingsWarnings(request: ApplyRequest): readonly string[] {
-  const { exclusions, inclusions, unreadableKey } = readResourceSettings(request.settings);
+  const { unreadableKey } = readResourceSettings(request.settings);
   if (unreadableKey !== undefined) return [`Argo CD may sync nothing: ${unreadableKey} of argocd-cm is malformed`];
-  const { group, kind } = identifyObject(request);
+  return listExclusionWarnings(request, identifyObject(request));
+}
+
+export function listExclusionWarnings(
+  { settings, controller }: Pick<DeployerConfig, "settings" | "controller">,
+  { group, kind }: Record<"group" | "kind", string>,
+): readonly string[] {
+  const { exclusions, inclusions } = readResourceSettings(settings ?? controller?.writtenSettings);
   const matchesAny = (globs: readonly string[], text: string): boolean =>
     globs.length === 0 || globs.some((glob) => matchesArgoGlob(glob, text) !== false);
   const matchesFilter = (filter: Value): boolean =>

@@ -46,6 +46,7 @@ import { createIgnoreList, describeIgnoreTarget, selectIgnoredFields } from "./i
 import { fluxInputs } from "./inputs.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 import { decideIfSuspended } from "./specAfterApply.ts";
+import { listUnpredictedFluxSettings } from "./unpredicted.ts";
 
 const pruneDisabledAnnotation = `${apiGroup}/prune: disabled`;
 const protection: Protection = {
@@ -109,6 +110,7 @@ export const fluxKustomization: Deployer = {
     rollbackStep: "Suspend Flux for these objects first: it migrates them again at its next run.",
   },
   findCascadingDeletion,
+  listUnpredicted: listUnpredictedFluxSettings,
 };
 
 /**

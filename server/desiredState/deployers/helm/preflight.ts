@@ -39,12 +39,12 @@ function findWrongAction(request: PreflightRequest): readonly UnitRuleFinding[] 
   if (requiredRelease === undefined || revisions === undefined || source?.from !== "cluster" || source.isSimulated)
     return [];
   const isUninstalled = revisions.at(-1)?.status === "uninstalled";
-  // With another storage driver than Secrets, only its objects show that a release exists.
+  // If the real command has a storage driver that we do not know of, only its objects show that a release exists.
   const hasObjects = request.listLiveObjects().some(({ live }) => {
     const owner = readReleaseAnnotations(live);
     return owner !== undefined && isSameTrackingOwner(owner, release);
   });
-  const isMissing = isUninstalled || (revisions.length === 0 && !hasObjects);
+  const isMissing = isUninstalled || (revisions.length === 0 && (request.rendering.hasNamedDriver || !hasObjects));
   if (requiredRelease === "absent" ? revisions.length === 0 : !isMissing) return [];
   const state = isUninstalled
     ? "is uninstalled, and its history is kept"

@@ -1,7 +1,7 @@
 /** Renders one release of a helmfile. */
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { asMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { ApplyDeclaration } from "../../../io/files/public.ts";
 import { isVersionInRange } from "../../../io/remoteSources/public.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
@@ -153,6 +153,7 @@ export async function renderRelease(
       ...parameters.flatMap((item) => item.values),
     ],
     flags: parameters.flatMap(({ flags }) => flags),
+    contexts: listContexts(value, state),
     postRenderer: readPostRenderer(releaseEntry, state),
     workingFolder: state.folder,
     ...(nameField && !state.isBuildOutput && { entry: locateKey(nameField) }),
@@ -172,12 +173,23 @@ export async function renderRelease(
       isSetByHelmfile: true,
     },
   });
-  const kubeContext = getOption("kubeContext");
-  const notes = [...(rendering.notes ?? [])];
-  if (!getOption("namespace")) notes.push(`the release ${name} names no namespace, so ${release.namespace} is assumed`);
-  if (kubeContext)
-    notes.push(`helmfile deploys ${name} to the context ${String(kubeContext)}; select it with --context`);
-  return { release, rendering: { ...markUnknownStrings(rendering, secretReferenceOrigin, hasSecretReference), notes } };
+  return { release, rendering: markUnknownStrings(rendering, secretReferenceOrigin, hasSecretReference) };
+}
+
+/** Counterparts in Go: `ApplyOverrides`, `ExecuteTemplates` and `kubeConnectionFlags`. */
+function listContexts(
+  release: Value,
+  { settings: { value: settings }, isBuildOutput }: HelmfileState,
+): readonly string[] {
+  const named = [settings, release, valueAt(settings, "helmDefaults")]
+    .map((one) => stringAt(one, "kubeContext"))
+    .find(Boolean);
+  if (named) return [named];
+  // `helmfile build` prints all environments, and not which of them it was run for.
+  const environments = isBuildOutput
+    ? [...asMap(valueAt(settings, "environments")).values()]
+    : [valueAt(settings, "environments", "default")];
+  return [...new Set(environments.flatMap((environment) => stringAt(environment, "kubeContext") || []))];
 }
 
 function refuseUnsupportedRelease(releaseEntry: LocatedValue, { isBuildOutput, settings }: HelmfileState): void {

@@ -136,11 +136,7 @@ export async function loadChart(
         `charts/ lacks ${name}, and nothing is fetched`,
         'Run "helm dependency build" first',
       );
-    return readRemoteChart(
-      { kind: "chart", repository: repository.replace(/^(?:@|alias:)/, ""), chart: name, ...(version && { version }) },
-      "",
-      declaration,
-    );
+    return readRemoteChart({ kind: "chart", repository, chart: name, ...(version && { version }) }, "", declaration);
   }
 
   /** The dependencies that `charts/` lacks, each with the version to fetch. */

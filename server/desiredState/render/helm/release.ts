@@ -84,9 +84,14 @@ export interface Release {
   readonly capabilities?: HelmCapabilities;
   /**
    * For a release declared in `.field-ownership.yaml`, the settings that the file gives it. They may differ between
-   * releases of one chart.
+   * releases of one chart. For one with `contexts`, the settings of its path with that context.
    */
   readonly rules?: ResolvedProjectConfig;
+  /**
+   * The kubeconfig contexts that the declaring file names for the release. There are several if it does not show which
+   * of its environments is deployed.
+   */
+  readonly contexts?: readonly string[];
   /** Set if no file or flag names the release, and it was chosen as the cluster's only release of this chart. */
   readonly isOnlyInCluster?: true;
   /** The Flux or Argo CD object that declares the release. */

@@ -113,9 +113,10 @@ export function createChartRenderer(): ChartRenderer {
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
     caches.keepBaseline(toBaseline(manifest, resolved?.resolution));
     const { errors, possibleFailures, idleHooks, hookOutlines, duplicateKeys, crds = [] } = manifest;
-    const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
+    const driver = release.deployer === undefined ? (options.env ?? process.env).HELM_DRIVER : undefined;
     const oversizedRelease =
-      isInSecret && (await caches.getOversizedRelease(inputs, () => findOversizedRelease(inputs, manifest.output)));
+      driver !== "sql" &&
+      (await caches.getOversizedRelease(inputs, () => findOversizedRelease(inputs, manifest.output)));
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
     const notes = [...chart.notes, ...manifest.notes];
     const metadata = readChartMetadata(chart.files, "");
@@ -128,6 +129,7 @@ export function createChartRenderer(): ChartRenderer {
       ),
       renderDraft: (values, wantedKind) => runDraft({ inputs, manifest }, run, values, wantedKind),
       ...(metadata && { chart: { name: metadata.name, version: metadata.version } }),
+      ...(driver && { hasNamedDriver: true }),
       ...(leftOut.length > 0 && { leftOut }),
       ...(possibleFailures.length > 0 && { possibleFailures }),
       ...(errors.length > 0 && { errors }),

@@ -1,5 +1,5 @@
 /**
- * Reads a release's manifest, apply method and (on request) values and chart from its release Secrets.
+ * Reads a release's manifest, apply method and (on request) values and chart from its release Secrets or ConfigMaps.
  * Invariant: this module returns nothing else from them, and no server message that might quote them.
  * Counterpart in Go: Helm's storage/driver.
  */
@@ -10,18 +10,24 @@ import type { ApiServerConnection } from "../connection.ts";
 import { type ApiAnswer, describeSecretFailure, type SizeLimit, type UnsuccessfulAnswer } from "../model.ts";
 import type { ReleaseProblem, ReleaseQuery, StoredReleaseResult } from "../ports.ts";
 import { metadataOnlyAccept } from "./releaseObjects.ts";
+import { findReleaseStorage, type ReleaseStorage } from "./releaseStorage.ts";
 
 export async function readStoredRelease(
   connection: Pick<ApiServerConnection, "get" | "send">,
   release: ReleaseQuery,
   sizeLimit: SizeLimit,
   signal: AbortSignal,
+  env: NodeJS.ProcessEnv = {},
 ): Promise<StoredReleaseResult> {
   const { name, namespace } = release;
   if (!isValidRelease(release))
     return { problem: "the object is marked with a release whose name Helm does not allow" };
-  const response = await listUpgradeSecrets(connection, release, signal);
-  if (response.state !== "ok") return describeSecretListFailure(response, release);
+  const storage = findReleaseStorage(release, env);
+  if (storage === undefined)
+    return { problem: `HELM_DRIVER keeps release ${name} outside of the cluster`, cause: "unreadable" };
+  const { kind } = storage;
+  const response = await listUpgradeSecrets(connection, storage, signal);
+  if (response.state !== "ok") return describeSecretListFailure(response, release, storage);
   const items = listAt(response.body, "items");
   const secrets = selectUpgradeSecrets(items);
   if (secrets === undefined)
@@ -29,12 +35,12 @@ export async function readStoredRelease(
       problem:
         items.length > 0
           ? `release ${name} is not installed in namespace ${namespace}`
-          : `namespace ${namespace} has no Secret of a release ${name}: Helm may keep it elsewhere (HELM_DRIVER)`,
+          : `namespace ${namespace} has no ${kind} of a release ${name}: Helm may keep it elsewhere (HELM_DRIVER)`,
       cause: "absent",
     };
   return (
-    (await decodeUpgradeSecrets(secrets, sizeLimit, release.withValues === true)) ?? {
-      problem: `the Secret of release ${name} holds nothing that Helm wrote, or too much`,
+    (await decodeUpgradeSecrets(secrets, sizeLimit, release.withValues === true, kind)) ?? {
+      problem: `the ${kind} of release ${name} holds nothing that Helm wrote, or too much`,
       cause: "unreadable",
     }
   );
@@ -46,11 +52,9 @@ export async function readStoredRelease(
  */
 async function listUpgradeSecrets(
   connection: Pick<ApiServerConnection, "get" | "send">,
-  { name, namespace }: HelmRelease,
+  { toPath }: ReleaseStorage,
   signal: AbortSignal,
 ): Promise<ApiAnswer> {
-  const toPath = (labels: string): string =>
-    `/api/v1/namespaces/${namespace}/secrets?labelSelector=${encodeURIComponent(`owner=helm,name=${name}${labels}`)}`;
   const response = await connection.get(toPath(",status!=superseded"), signal);
   if (response.state !== "ok") return response;
   if (toReleaseRevisions(listAt(response.body, "items")).some(({ status }) => status === "deployed")) return response;
@@ -65,7 +69,11 @@ export function isValidRelease({ name, namespace }: HelmRelease): boolean {
   return [name, namespace].every((identifier) => /^[a-z0-9](?:[-.a-z0-9]{0,61}[a-z0-9])?$/.test(identifier));
 }
 
-function describeSecretListFailure(response: UnsuccessfulAnswer, { name, namespace }: HelmRelease): ReleaseProblem {
+function describeSecretListFailure(
+  response: UnsuccessfulAnswer,
+  { name, namespace }: HelmRelease,
+  { kind }: ReleaseStorage,
+): ReleaseProblem {
   if (response.state !== "denied")
     return {
       problem: `release ${name} was not read: ${describeSecretFailure(response)}`,
@@ -73,7 +81,7 @@ function describeSecretListFailure(response: UnsuccessfulAnswer, { name, namespa
       isUnanswered: true,
     };
   return {
-    problem: `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`,
+    problem: `you may not list ${kind}s in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`,
     cause: "denied",
   };
 }

@@ -3,20 +3,21 @@
  * sends the data of a release Secret.
  */
 import { listAt } from "../../../../shared/fieldpath/value.ts";
-import { type HelmRelease, toReleaseRevisions } from "../../../../shared/manifest/helmMetadata.ts";
+import { toReleaseRevisions } from "../../../../shared/manifest/helmMetadata.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { describeSecretFailure } from "../model.ts";
-import type { ListFailure, ReleaseRevision } from "../ports.ts";
+import type { ListFailure, ReleaseQuery, ReleaseRevision } from "../ports.ts";
 import { createSingleFlightCache } from "../singleFlightCache.ts";
 import { isValidRelease } from "./helmReleases.ts";
 import { metadataOnlyAccept, type ReleaseObjectFinder } from "./releaseObjects.ts";
+import { findReleaseStorage } from "./releaseStorage.ts";
 
 export interface ReleaseExistenceReader {
   /** Undefined if it is unknown whether the release exists. */
-  exists(release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
-  /** Undefined if the user may not list the release's Secrets. */
+  exists(release: ReleaseQuery, signal: AbortSignal): Promise<boolean | undefined>;
+  /** Undefined if the user may not list the release's Secrets, or if the cluster does not hold them. */
   listRevisions(
-    release: HelmRelease,
+    release: ReleaseQuery,
     signal: AbortSignal,
   ): Promise<readonly ReleaseRevision[] | ListFailure | undefined>;
   clear(): void;
@@ -35,6 +36,7 @@ const maxCachedReleases = 256;
 export function createReleaseExistenceReader(
   connection: Pick<ApiServerConnection, "send">,
   releaseObjects: Pick<ReleaseObjectFinder, "find">,
+  env: NodeJS.ProcessEnv = {},
 ): ReleaseExistenceReader {
   const cache = createSingleFlightCache<boolean | undefined>(
     (exists) => (exists ? existingTtlMs : otherTtlMs),
@@ -42,20 +44,19 @@ export function createReleaseExistenceReader(
   );
   const revisionCache = createSingleFlightCache<RevisionListing>(() => otherTtlMs, maxCachedReleases);
 
-  async function readRevisions({ name, namespace }: HelmRelease, signal: AbortSignal): Promise<RevisionListing> {
-    const path = `/api/v1/namespaces/${namespace}/secrets?labelSelector=${encodeURIComponent(`owner=helm,name=${name}`)}`;
+  async function readRevisions(release: ReleaseQuery, signal: AbortSignal): Promise<RevisionListing> {
+    const path = findReleaseStorage(release, env)?.toPath();
+    if (path === undefined) return "denied";
     const response = await connection.send({ path, accept: metadataOnlyAccept }, signal);
     if (response.state === "denied") return "denied";
     if (response.state !== "ok") return { problem: describeSecretFailure(response), isUnanswered: true };
     return toReleaseRevisions(listAt(response.body, "items"));
   }
 
-  const getRevisions = (release: HelmRelease, signal: AbortSignal): Promise<RevisionListing> =>
-    revisionCache.get(`${release.namespace}/${release.name}`, signal, (flightSignal) =>
-      readRevisions(release, flightSignal),
-    );
+  const getRevisions = (release: ReleaseQuery, signal: AbortSignal): Promise<RevisionListing> =>
+    revisionCache.get(getCacheKey(release), signal, (flightSignal) => readRevisions(release, flightSignal));
 
-  async function readExistence(release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined> {
+  async function readExistence(release: ReleaseQuery, signal: AbortSignal): Promise<boolean | undefined> {
     const revisions = await getRevisions(release, signal);
     if (revisions === undefined || (revisions !== "denied" && "problem" in revisions)) return undefined;
     // After `helm uninstall --keep-history`, `helm upgrade --install` installs the release anew.
@@ -79,9 +80,11 @@ export function createReleaseExistenceReader(
     },
     exists: async (release, signal) =>
       isValidRelease(release)
-        ? cache.get(`${release.namespace}/${release.name}`, signal, (flightSignal) =>
-            readExistence(release, flightSignal),
-          )
+        ? cache.get(getCacheKey(release), signal, (flightSignal) => readExistence(release, flightSignal))
         : undefined,
   };
+}
+
+function getCacheKey({ namespace, name, isOfController }: ReleaseQuery): string {
+  return [namespace, name, isOfController].join("/");
 }

@@ -26,6 +26,8 @@ export interface DeployerObject {
   readonly replaceLine?: string;
   /** The repository's definitions of the project that the object belongs to; absent if it has none. */
   readonly writtenProjects?: readonly Value[];
+  /** The deployer's settings as the repository has them. They count where the live ones were not read. */
+  readonly writtenSettings?: Value;
 }
 
 /**

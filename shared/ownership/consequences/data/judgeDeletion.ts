@@ -13,6 +13,7 @@ import type { SchemaType } from "../../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../../schema/resolve.ts";
 import { formatList, pluralize } from "../../../util/text.ts";
 import type { DataEvidence, DataImpact, DeletedClaim } from "../../model/data.ts";
+import { isK3sChart, listK3sStorage } from "./k3sCharts.ts";
 import { isAuxiliaryKind, nameDataStore } from "./kindNames.ts";
 import { findOperatorModel } from "./operators.ts";
 import { readObjectRetention } from "./retention.ts";
@@ -104,6 +105,8 @@ function judgeRetainedVolumes(claims: readonly DeletedClaim[]): DataImpact | und
 }
 
 function judgeUnknownKind(object: Value): DataImpact {
+  if (isK3sChart(object) && listK3sStorage(object).length > 0)
+    return { kind: "atRisk", reason: "its values ask for storage" };
   if (isAuxiliaryKind(object)) return noData;
   const requests = listStorageRequests(object);
   const store = nameDataStore(object);

@@ -13,7 +13,10 @@ type KustomizeBuildFlags = Pick<DeployerBuildOptions, "loadsOutsideRoot" | "infl
 
 const buildOptionsKey = "kustomize.buildOptions";
 const linksOutKey = "reposerver.allow.oob.symlinks";
-const buildSettingsPattern = /kustomize\.buildOptions|allow\.oob\.symlinks|[Cc]onfigManagementPlugin|\scmp:/;
+/** The keys of argocd-cm that limit a sync. They are read here too, since they stand in the same files. */
+const syncLimitKeys: readonly string[] = ["resource.exclusions", "resource.inclusions", "globalProjects"];
+const buildSettingsPattern =
+  /resource\.(?:ex|in)clusions|globalProjects|kustomize\.buildOptions|allow\.oob\.symlinks|[Cc]onfigManagementPlugin|\scmp:/;
 const noLoadRestrictionsPattern = /--load[-_]restrictor[= ](?:LoadRestrictionsNone|none)\b/;
 /** The nesting limit of the settings search, deep enough for a ConfigMap in a subchart's values in a HelmRelease. */
 const maxSearchDepth = 10;
@@ -33,6 +36,7 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
     if (depth > maxSearchDepth || remainingValues-- <= 0) return;
     if (typeof value === "string" && key === buildOptionsKey)
       settings.push({ name: key, value: value.slice(0, maxCommandWords * maxWordLength) });
+    else if (typeof value === "string" && syncLimitKeys.includes(key)) settings.push({ name: key, value });
     else if (key === linksOutKey) settings.push({ name: key, value: String(value === true || value === "true") });
     else if (typeof value === "string" && (key === "configManagementPlugins" || buildSettingsPattern.test(value))) {
       remainingValues -= value.length / 100;
@@ -76,6 +80,15 @@ function readPluginCommand(spec: Value | undefined): string {
 export function findKustomizeBuildFlags({ findSetting }: Repository): KustomizeBuildFlags {
   const loadsOutsideRoot = findSetting(buildOptionsKey).some((options) => noLoadRestrictionsPattern.test(options));
   return { loadsOutsideRoot, inflatesCharts: true, passesCapabilities: true };
+}
+
+/** An argocd-cm with the limits of a sync that the repository sets to one value; undefined if it sets none. */
+export function findWrittenSyncLimits({ findSetting }: Repository): Value | undefined {
+  const entries = syncLimitKeys.flatMap((key) => {
+    const [text, otherText] = new Set(findSetting(key));
+    return text === undefined || otherText !== undefined ? [] : [[key, text] as const];
+  });
+  return entries.length === 0 ? undefined : new Map([["data", new Map(entries)]]);
 }
 
 export function enablesHelmInRepository({ findSetting }: Repository): boolean {

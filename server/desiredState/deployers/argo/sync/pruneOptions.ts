@@ -1,8 +1,11 @@
 /** The options that decide whether a sync deletes an object that is no longer in the Application's sources. */
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../../../shared/manifest/objectKey.ts";
 import type { Protection, PrunePolicy } from "../../../../../shared/ownership/model/applyPolicy.ts";
+import { getApiGroup } from "../../../../../shared/schema/kindNames.ts";
 import { type DeployerConfig, describeController } from "../../deployer.ts";
 import { compareOptionsKey, readCompareOptions } from "../comparison.ts";
+import { listExclusionWarnings } from "../settings.ts";
 import { findLabelCopier, isUntrackedCrd, lacksTrackingId } from "../tracking.ts";
 import { isVersionAtLeast } from "../version.ts";
 import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
@@ -53,6 +56,8 @@ export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePo
   const isVersionKnown = isVersionAtLeast(config, 3, 4) !== undefined;
   const notExtraReason = findReasonNotExtra(config, live);
   const notPrunedReason = notExtraReason ?? findReasonNotPruned(config, option);
+  const { apiVersion, kind } = readObjectKey(live);
+  const [exclusion] = listExclusionWarnings(config, { group: getApiGroup(apiVersion), kind });
   const copier = findLabelCopier(live, config);
   const origin = copier && `never in Git (${copier} gave it the tracking label of ${unit})`;
   const isExtra =
@@ -70,6 +75,7 @@ export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePo
     preventPruneAdvice: keepAdvice,
     protection: argoProtection,
     sparedBy: "Application",
+    ...(exclusion && { race: exclusion }),
     ...(versionNote &&
       (isVersionKnown ? { cause: `it is no longer part of ${unit}. ${versionNote}` } : { race: versionNote })),
     ...(origin && {
