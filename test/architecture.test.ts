@@ -69,7 +69,7 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/fieldDiff.ts": ["shared/intents.ts"],
   "shared/protocol/": ["shared/fieldDiff.ts", "shared/intents.ts", "shared/messages.ts"],
   "shared/settings.ts": [],
-  "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/"],
+  "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/", "tar", "tar/parse"],
   ...Object.fromEntries(checksLayers.map((layer, index) => [layer, [...belowChecks, ...checksLayers.slice(0, index)]])),
   "server/desiredState/": [...foundation, "server/checks/"],
   "server/applyPlan/": [...foundation, "server/checks/", "server/desiredState/"],

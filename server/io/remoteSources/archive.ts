@@ -4,6 +4,7 @@
  */
 import { promisify } from "node:util";
 import { gunzip, gzipSync } from "node:zlib";
+import type { ReadEntry } from "tar";
 import { getErrorCode } from "../files/readErrors.ts";
 
 export interface ArchiveLimits {
@@ -32,35 +33,30 @@ export async function unpackTgzArchive(
       ? { problem: `unpacks to more than ${Math.ceil(maxBytes / 2 ** 20)} MiB` }
       : invalidArchiveResult;
   }
+  return readTarFiles(tar, maxFiles);
+}
+
+async function readTarFiles(tar: Buffer, maxFiles: number): Promise<ArchiveContents> {
+  const { Parser } = await import("tar/parse");
   const files = new Map<string, Buffer>();
-  let longName: string | undefined;
-  for (let offset = 0; offset < tar.length; ) {
-    const header = tar.subarray(offset, offset + tarBlockSize);
-    if (header.every((byte) => byte === 0)) break;
-    const size = Number.parseInt(readTarHeaderString(header, 124, 12), 8);
-    const content = tar.subarray(offset + tarBlockSize, offset + tarBlockSize + size);
-    if (
-      content.length !== size ||
-      Number.parseInt(readTarHeaderString(header, 148, 8), 8) !== computeTarChecksum(header)
-    )
-      return invalidArchiveResult;
-    offset += tarBlockSize + roundUpToTarBlock(size);
-    const typeFlag = readTarHeaderString(header, 156, 1);
-    // GNU and POSIX archives store a long path in an entry of its own, before the file.
-    if (typeFlag === "L" || typeFlag === "x") {
-      longName =
-        typeFlag === "L" ? readTarHeaderString(content, 0, size) : /^\d+ path=(.*)$/m.exec(content.toString())?.[1];
-      continue;
-    }
-    const name = toSafeRelativePath(longName ?? readTarEntryName(header));
-    longName = undefined;
-    if (typeFlag === "5" || typeFlag === "g") continue;
-    if (typeFlag !== "0" && typeFlag !== "") return { problem: "contains a link or a special file" };
-    if (name === undefined) return { problem: "contains a path that leaves its folder" };
-    files.set(name, content);
-    if (files.size > maxFiles) return { problem: `has more than ${maxFiles} files` };
-  }
-  return { files };
+  // The parser would unpack a second layer of compression, past our limit on the size.
+  const parser = new Parser({ strict: true, maxDecompressionRatio: 0 });
+  return new Promise((resolve) => {
+    const specialFileResult = { problem: "contains a link or a special file" };
+    parser.on("error", () => resolve(invalidArchiveResult));
+    parser.on("ignoredEntry", () => resolve(specialFileResult));
+    parser.on("end", () => resolve({ files }));
+    parser.on("entry", (entry: ReadEntry) => {
+      if (entry.type === "Directory") return void entry.resume();
+      if (entry.type !== "File" && entry.type !== "OldFile") return resolve(specialFileResult);
+      const name = toSafeRelativePath(entry.path);
+      if (name === undefined) return resolve({ problem: "contains a path that leaves its folder" });
+      if (files.size === maxFiles && !files.has(name)) return resolve({ problem: `has more than ${maxFiles} files` });
+      const chunks: Buffer[] = [];
+      entry.on("end", () => files.set(name, Buffer.concat(chunks))).on("data", (chunk) => chunks.push(chunk));
+    });
+    parser.end(tar);
+  });
 }
 
 /** Writes a `.tgz` without compression, because the archive only carries files to a child process. */
@@ -85,21 +81,11 @@ function createTarEntry(name: string, type: string, content: Buffer): readonly B
   return [header, content, Buffer.alloc(roundUpToTarBlock(content.length) - content.length)];
 }
 
-function readTarEntryName(header: Buffer): string {
-  const prefix = readTarHeaderString(header, 257, 6) === "ustar" ? readTarHeaderString(header, 345, 155) : "";
-  return `${prefix === "" ? "" : `${prefix}/`}${readTarHeaderString(header, 0, 100)}`;
-}
-
 /** Normalizes an entry's path; undefined if it could leave the folder on any platform. */
 function toSafeRelativePath(name: string): string | undefined {
   if (name.length > maxPathLength || /^(?:[\\/]|[a-z]:)/i.test(name) || name.includes("\0")) return undefined;
   const segments = name.split(/[\\/]/).filter((segment) => segment !== "" && segment !== ".");
   return segments.length === 0 || segments.some((segment) => /^[. ]+$/.test(segment)) ? undefined : segments.join("/");
-}
-
-function readTarHeaderString(block: Buffer, start: number, length: number): string {
-  const field = block.subarray(start, start + length);
-  return field.toString("utf8", 0, field.includes(0) ? field.indexOf(0) : length);
 }
 
 /** Computes a tar header's checksum. The bytes of the checksum field itself count as spaces. */

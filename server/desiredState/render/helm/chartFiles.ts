@@ -208,8 +208,7 @@ type PackedFiles = readonly (readonly [pathInArchive: string, file: ChartFile])[
 const unpackedArchives = new LRUCache<string, PackedFiles>({
   max: 64,
   maxSize: 16 * 1024 * 1024,
-  // The contents are views of one buffer, which holds the whole unpacked archive.
-  sizeCalculation: (files) => 1 + (files[0]?.[1].content.buffer.byteLength ?? 0),
+  sizeCalculation: (files) => files.reduce((size, [, { content }]) => size + content.length, 1),
 });
 
 async function unpackChart({ file, content }: ChartFile, maxUnpackedBytes: number): Promise<PackedFiles> {
