@@ -2,7 +2,9 @@
 
 import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { difference, intersection, isEmpty, iteratePaths } from "../../../shared/fieldpath/set.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
+import { isK3sChart, runsK3sChart } from "../../../shared/ownership/consequences/data/k3sCharts.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
 import { findReplacedSecretName } from "../../../shared/ownership/consequences/externalSecrets.ts";
 import { isAppliedClientSide } from "../../../shared/ownership/consequences/migration.ts";
@@ -225,7 +227,12 @@ function listCaveats(
       reason: `its lists may conflict: no schema found for ${object.kind}`,
       nextStep: "Provide its CustomResourceDefinition",
     });
-  return [...caveats, ...describeDecisiveGuess(snapshot), ...describeUnreadSecret(snapshot)];
+  return [
+    ...caveats,
+    ...describeDecisiveGuess(snapshot),
+    ...describeUnreadSecret(snapshot),
+    ...describeUnrenderedChart(snapshot),
+  ];
 }
 
 /** A caveat keeps every summary from an all-clear, also if the finding about the guess is suppressed. */
@@ -238,6 +245,19 @@ function describeDecisiveGuess(snapshot: Snapshot): readonly NotCheckedReason[] 
       cause: "unknown-applier",
       reason: `${effect} ${alternativeCondition}`,
       nextStep: "Name the field manager that applies it",
+    },
+  ];
+}
+
+function describeUnrenderedChart(snapshot: Snapshot): readonly NotCheckedReason[] {
+  const result = isK3sChart(snapshot.object.value) ? predict(snapshot).result?.object : undefined;
+  if (!runsK3sChart(getUpToDateLiveObject(snapshot.live), result)) return [];
+  const abortAdvice = ", and set failurePolicy: abort if it has data, since a failed upgrade reinstalls it";
+  return [
+    {
+      cause: "not-fetched",
+      reason: "k3s or RKE2 runs Helm for it, and its chart is not rendered",
+      nextStep: `Check the chart itself with --helm${stringAt(result, "spec", "failurePolicy") === "abort" ? "" : abortAdvice}`,
     },
   ];
 }

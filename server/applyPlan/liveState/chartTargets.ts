@@ -18,7 +18,7 @@ import { type ChartClusterLookup, getUnitEntryFile } from "../../desiredState/ca
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { unservedApiAnswer } from "../../desiredState/render/public.ts";
 import { createDeadline } from "../../io/async/public.ts";
-import type { HelmCapabilities, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
+import type { HelmCapabilities, ReleaseQuery, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import {
   decodeReleaseSecret,
   decodeUpgradeSecrets,
@@ -143,7 +143,7 @@ export function createChartTargets(
       if (hasSavedObjects(saved, { name, namespace })) return true;
       return (await access?.loadAllowed())?.hasRelease(
         target,
-        { name, namespace },
+        toQuery(unit, { name, namespace }),
         createDeadline(capabilitiesTimeoutMs),
       );
     },
@@ -175,7 +175,7 @@ export function createChartTargets(
       const cluster = hasSavedObjects(saved, { name, namespace }) ? undefined : await access?.loadAllowed();
       const listing = await cluster?.listReleaseRevisions(
         target,
-        { name, namespace },
+        toQuery(unit, { name, namespace }),
         createDeadline(capabilitiesTimeoutMs),
       );
       return listing && "problem" in listing ? undefined : listing;
@@ -195,12 +195,16 @@ export function createChartTargets(
       if (!mayAskCluster) return { isSaved: false, answer: undefined };
       const answer = await connection.client.readStoredRelease(
         target,
-        { name, namespace, withValues: true },
+        { ...toQuery(unit, { name, namespace }), withValues: true },
         new AbortController().signal,
       );
       return { isSaved: false, answer };
     },
   };
+}
+
+function toQuery({ deployer }: ApplyUnit, release: HelmRelease): ReleaseQuery {
+  return { ...release, ...(deployer && { isOfController: true }) };
 }
 
 function hasSavedObjects(files: WorkspaceFiles | undefined, release: HelmRelease): boolean {

@@ -188,8 +188,8 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
         ? config
         : { ...config, lastRelease, releaseMethod, releaseManager: releaseApplier?.manager };
     },
-    async readReleaseSecret(target, { name, namespace, storageNamespace }, knownAnswer) {
-      const query = { name, namespace: storageNamespace };
+    async readReleaseSecret(target, { name, namespace, storageNamespace, isOfController }, knownAnswer) {
+      const query = { name, namespace: storageNamespace, ...(isOfController && { isOfController }) };
       const answer =
         knownAnswer ??
         (await (await clusters.loadAllowed())?.readStoredRelease(target, query, new AbortController().signal));
@@ -303,6 +303,7 @@ export function findHelmReleaseOfObject(snapshot: Snapshot): ReadableHelmRelease
     ...release,
     storageNamespace: policy?.release?.storageNamespace ?? findReleaseStorageNamespace(object) ?? release.namespace,
     isKnown: getReleasedManifest(snapshot) !== undefined,
+    ...(findReleaseStorageNamespace(object) !== undefined && { isOfController: true }),
   };
 }
 

@@ -205,6 +205,8 @@ export interface HelmReleaseStatus extends HelmRelease {
  */
 export interface ReadableHelmRelease extends HelmReleaseStatus {
   readonly storageNamespace: string;
+  /** See `ReleaseQuery`. */
+  readonly isOfController?: true;
 }
 
 /** The result of a server-side dry run. */

@@ -55,6 +55,8 @@ export interface Deployer {
    * independently.
    */
   run?(config: DeployerConfig, unit: UnitSteps): UnitRun;
+  /** Names what the objects that were read show to bear on this run, although its effect is not predicted. */
+  listUnpredicted?(config: DeployerConfig, steps: readonly ApplyStep[]): readonly string[];
   /**
    * Set if the tool starts a run only when it sees a difference from the live objects, as Argo CD does. `run` is then
    * called for each prediction, with the spec that the cluster stores.
@@ -306,7 +308,7 @@ export interface CascadingDeletion {
 
 export type ControllerObject = Pick<
   DeployerObject,
-  "name" | "namespace" | "value" | "writtenProjects" | "ignoreLines" | "replaceLine"
+  "name" | "namespace" | "value" | "writtenProjects" | "writtenSettings" | "ignoreLines" | "replaceLine"
 >;
 
 /**

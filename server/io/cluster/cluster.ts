@@ -206,7 +206,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       withClient(target, toUnknown, (client) => client.releaseExistence.listRevisions(release, signal)),
     readStoredRelease: (target, release, signal) =>
       withClient(target, toProblem, ({ connection }) =>
-        readStoredRelease(connection, release, options.limits.body, signal),
+        readStoredRelease(connection, release, options.limits.body, signal, options.env),
       ),
     async findNamespaces(target, key, signal) {
       const located = await locateObject(target, key, signal);
@@ -279,7 +279,7 @@ function createClient(
     liveObjectReader: liveObjects,
     watch: createWatcher(connection, liveObjects, watchSlots, log),
     releaseObjectFinder: releaseObjects,
-    releaseExistence: createReleaseExistenceReader(connection, releaseObjects),
+    releaseExistence: createReleaseExistenceReader(connection, releaseObjects, env),
     sendDryRun: createDryRunSender(connection, openApi),
   };
 }

@@ -207,6 +207,8 @@ export type { StoredRelease };
 
 export interface ReleaseQuery extends HelmRelease {
   readonly withValues?: boolean;
+  /** Set if a controller deploys the release. It keeps that in Secrets, whatever the user's `HELM_DRIVER` says. */
+  readonly isOfController?: true;
 }
 
 /**
@@ -353,14 +355,14 @@ export interface Cluster {
     signal: AbortSignal,
   ): Promise<ReleaseObjects>;
   /** Whether a Helm release exists, found by listing metadata only; undefined if that is unknown. */
-  hasRelease(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
+  hasRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<boolean | undefined>;
   /**
    * Lists a Helm release's revisions, oldest first, by listing metadata only; undefined if the user may not list
    * its Secrets, or no cluster is asked.
    */
   listReleaseRevisions(
     target: ClusterTarget,
-    release: HelmRelease,
+    release: ReleaseQuery,
     signal: AbortSignal,
   ): Promise<readonly ReleaseRevision[] | ListFailure | undefined>;
   /** Reads a Helm release from its Secret in `release.namespace`. Call only at the user's request. */

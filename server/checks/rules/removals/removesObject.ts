@@ -16,6 +16,7 @@ import {
   withFilledSecretKeys,
 } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
+import { describeK3sStorageLoss } from "./k3sStorage.ts";
 
 /**
  * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with
@@ -58,7 +59,10 @@ import type { Rule } from "../rule.ts";
 export const removesObject: Rule = {
   code: "removes-object",
   severity: "warning",
-  check({ replaces = [], live, object }, _prediction, report) {
+  check(snapshot, prediction, report) {
+    const { replaces = [], live, object } = snapshot;
+    const storageLoss = describeK3sStorageLoss(snapshot, prediction);
+    if (storageLoss !== undefined) report(storageLoss);
     if (replaces.length === 0) return;
     const finding = describePrunedObjects(replaces, "source" in live ? live.source : undefined);
     const [abandonedClaims] = replaces.flatMap(

@@ -18,7 +18,7 @@ import { getProjectName } from "./project.ts";
 import { expandApplicationSet } from "./sets/applicationSet.ts";
 import { locateRejection } from "./sets/setRejection.ts";
 import { mayMatchFile } from "./sets/writtenPatterns.ts";
-import { readBuildSettings } from "./sources/buildSettings.ts";
+import { findWrittenSyncLimits, readBuildSettings } from "./sources/buildSettings.ts";
 import { renderApplication } from "./sources/renderApplication.ts";
 import { detectSourceType, isRegistrySource, listSources } from "./sources/source.ts";
 import { findLocalValueFiles } from "./sources/valueFiles.ts";
@@ -81,7 +81,9 @@ async function declareApplication(
 ): Promise<readonly DeclaredApply[]> {
   const name = stringAt(application, "metadata", "name");
   if (name === undefined || !isMap(valueAt(application, "spec"))) return [];
-  const sourceSpecs = listSources(application);
+  // The hydrator is not modelled, but a change of its source must lead to the Application, which says so.
+  const drySource = valueAt(application, "spec", "sourceHydrator", "drySource");
+  const sourceSpecs = isMap(drySource) ? [drySource] : listSources(application);
   const declaredSources = await Promise.all(
     sourceSpecs.map((source) => declareSource(source, application, repository)),
   );
@@ -95,6 +97,7 @@ async function declareApplication(
       hasNonZeroValue(valueAt(source, ...keys)),
     );
   const changesFields =
+    isMap(drySource) ||
     sourceSpecs.some(hasOptions) ||
     declaredSources.some(({ readMode }) => readMode === "chart" || readMode === "opaque");
   const changeScope = changesFields
@@ -103,6 +106,7 @@ async function declareApplication(
       ? "namespace"
       : "nothing";
   const writtenProjects = repository.findObjects("AppProject", getProjectName(application));
+  const writtenSettings = findWrittenSyncLimits(repository);
   return [
     {
       tool: "argo",
@@ -118,6 +122,7 @@ async function declareApplication(
         value: application,
         folder,
         ...(writtenProjects.length > 0 && { writtenProjects }),
+        ...(writtenSettings && { writtenSettings }),
         ...(applicationSet && { generatedBy: applicationSet }),
       },
     },

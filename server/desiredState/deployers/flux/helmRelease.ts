@@ -45,6 +45,7 @@ import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
 import { fluxInputs } from "./inputs.ts";
 import { decideRelease, readLastRun } from "./releaseDecision.ts";
 import { runRelease } from "./releaseRun.ts";
+import { listUnpredictedFluxSettings } from "./unpredicted.ts";
 
 const apiGroup = "helm.toolkit.fluxcd.io";
 export const fluxHelmRelease: Deployer = {
@@ -88,6 +89,7 @@ export const fluxHelmRelease: Deployer = {
     automaticMigrationNote: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",
     rollbackStep: "Set serverSideApply: disabled in the HelmRelease first.",
   },
+  listUnpredicted: listUnpredictedFluxSettings,
 };
 
 /**
