@@ -7,7 +7,7 @@
 
 import type { InputFileText, PlanningSession, PlanOptions, SessionSubject } from "../../applyPlan/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
-import { printKey } from "./predictionCache.ts";
+import { printKey } from "./printKey.ts";
 
 /** Limits the memory. Further units are planned anew each time. */
 const maxSessions = 64;

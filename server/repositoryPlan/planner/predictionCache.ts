@@ -5,6 +5,7 @@ import type { PredictedUnit, PredictionCache } from "../../applyPlan/types/publi
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import { isWithin, projectConfigName } from "../../io/files/public.ts";
 import { listUnitPaths } from "../changes/changedInputs.ts";
+import { printKey } from "./printKey.ts";
 
 export function createPredictionCache(): PredictionCache {
   /** Each unit's predictions, keyed by unit ID and then by the view of the commit that the prediction used. */
@@ -46,11 +47,4 @@ export function createPredictionCache(): PredictionCache {
       return editedIds.size > 0;
     },
   };
-}
-
-/** Prints data that may hold maps and big integers, for a comparison. */
-export function printKey(view: unknown): string {
-  return JSON.stringify(view, (_, value: unknown) =>
-    value instanceof Map ? [...value] : typeof value === "bigint" ? `${value}` : value,
-  );
 }

@@ -11,5 +11,6 @@
 export { openObjectSession, openOwnershipService } from "./factory.ts";
 export { createKeptSessions } from "./keptSessions.ts";
 export { createOwnershipService } from "./ownershipService.ts";
-export { createPredictionCache, printKey } from "./predictionCache.ts";
+export { createPredictionCache } from "./predictionCache.ts";
+export { printKey } from "./printKey.ts";
 export { openServiceWorkspaces, openWorkspace, type WorkspaceOptions } from "./workspaces.ts";
