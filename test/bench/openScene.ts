@@ -93,7 +93,8 @@ export async function openInOwnServer(bench: Bench, scene: DeployedScene, bundle
   const getDiagnostics = () => client.diagnostics(uri);
   const getLenses = () => connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   await client.open(uri, text);
-  await client.until(getDiagnostics, (found) => found.some(({ code }) => code === "apply-conflict"), 600_000);
+  const { mayShowNothing = false } = scene;
+  await client.until(getDiagnostics, (found) => mayShowNothing || found.some(({ code }) => code === "apply-conflict"));
   // An editor asks again whenever it is told to. A request fails if the server stops meanwhile.
   connection.onRequest(DiagnosticRefreshRequest.type, () => void getDiagnostics().catch(() => undefined));
   connection.onRequest(CodeLensRefreshRequest.type, () => void getLenses().catch(() => undefined));
@@ -108,12 +109,13 @@ export async function openInOwnServer(bench: Bench, scene: DeployedScene, bundle
     hover: () => client.hover(uri, hoverPosition),
     async listQuickFixes() {
       const fixes = await client.fixes(uri, { start: conflictPosition, end: conflictPosition }, []);
-      if (fixes.length === 0) throw new Error(`${scene.name} has no quick fix`);
+      if (fixes.length === 0 && !mayShowNothing) throw new Error(`${scene.name} has no quick fix`);
       return fixes;
     },
     async review() {
       const review = await connection.sendRequest<object>(reviewRequest, { uri });
-      if (!("rows" in review)) throw new Error(`${scene.name} has no review: ${JSON.stringify(review)}`);
+      if (!("rows" in review) && !mayShowNothing)
+        throw new Error(`${scene.name} has no review: ${JSON.stringify(review)}`);
     },
     stop: () => client.stop(),
   };

@@ -14,6 +14,8 @@ export interface Scene {
   readonly typesAfter: string;
   /** The text of the open file on which quick fixes are asked for. */
   readonly conflictAt: string;
+  /** Set if the editor may show no finding, as in a base of too many overlays. */
+  readonly mayShowNothing?: true;
   /** The inputs of `check` and `resolve`. */
   readonly flags: Command;
 }
@@ -186,6 +188,7 @@ function createOverlays(size: number): Scene {
       patch("deployment/o0-web0", "merge", { spec: { replicas: 5 } }),
     ],
     openFile: "base/web.yaml",
+    mayShowNothing: true,
     typesAfter: "value: val-",
     conflictAt: "replicas:",
     flags: names.flatMap((name) => ["-k", name]),

@@ -20,6 +20,7 @@ import { prepareLightBulb } from "./lightBulbWorkspace.ts";
 import { prepareRemote } from "./remoteWorkspace.ts";
 import { prepareSetup } from "./setupWorkspace.ts";
 import { prepareSituations } from "./situations/workspace.ts";
+import { prepareVerdicts, startRelay } from "./verdictsWorkspace.ts";
 import { prepareViews } from "./viewsWorkspace.ts";
 
 const repository = path.resolve(import.meta.dirname, "../..");
@@ -246,6 +247,23 @@ const withTools = (suite: string, fill: typeof prepareKubectlEdit): Launch => ({
   },
 });
 
+/** The same, with a relay between the editor and the API server. */
+const verdicts: Launch = {
+  ...withTools("verdicts", prepareVerdicts),
+  prepare: async (place) => {
+    const { env, done } = await withTools("verdicts", prepareVerdicts).prepare(place);
+    const relay = await startRelay(env.KUBECONFIG ?? "", place.aside);
+    return {
+      env: { ...env, KUBECONFIG: relay.kubeconfig },
+      actions: { freezeRelay: async () => relay.setFrozen(true), resumeRelay: async () => relay.setFrozen(false) },
+      async done() {
+        relay.close();
+        await done?.();
+      },
+    };
+  },
+};
+
 /** An empty window, as after the extension was installed. */
 const first: Launch = {
   suite: "first",
@@ -347,6 +365,7 @@ export const launches: readonly Launch[] = [
   withTools("setup", prepareSetup),
   withTools("day", prepareDay),
   withTools("lightBulb", prepareLightBulb),
+  verdicts,
   { ...withTools("formerValues", prepareFormerValues), installers: [buildKubernetes, buildDeployers, findKubernetes] },
   {
     ...withTools("kubectlEdit", prepareKubectlEdit),

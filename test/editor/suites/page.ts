@@ -84,6 +84,9 @@ export const clusterRequests = (): Promise<string[]> => ask("clusterRequests") a
 export const serverLeaves = (): Promise<unknown> => ask("serverLeaves");
 export const serverReturns = (): Promise<unknown> => ask("serverReturns");
 
+/** Lets the relay in front of this launch's API server go silent, or pass bytes again. */
+export const setRelayFrozen = (isFrozen: boolean): Promise<unknown> => ask(isFrozen ? "freezeRelay" : "resumeRelay");
+
 /** Applies a file to a new API server, and returns the created object as JSON. */
 export const createInEmptyCluster = (file: string): Promise<string> => ask("createInEmptyCluster", file).then(String);
 
