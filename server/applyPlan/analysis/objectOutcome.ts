@@ -35,6 +35,7 @@ import {
   unknownLastReleaseCaveat,
 } from "../../../shared/ownership/prediction/unreadRelease.ts";
 import { alternativeCondition, tryAlternative } from "../../../shared/ownership/refusals/alternativeTrial.ts";
+import { withoutRefusedMigration } from "../../../shared/ownership/refusals/decisiveWrite.ts";
 import { unknownRemovalCaveat } from "../../../shared/ownership/refusals/excludedFields.ts";
 import {
   type FinalApplyOutcome,
@@ -86,7 +87,8 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   const readableRelease = findHelmReleaseOfObject(snapshot);
   const adopter = findReleaseAdopter(snapshot);
   const admittedPaths = listDiffRows(snapshot).flatMap(({ path, admission }) => (admission?.recurs ? [path] : []));
-  const rows = listPlanRows(snapshot);
+  const applied = withoutRefusedMigration(snapshot);
+  const rows = listPlanRows(applied);
   const possibleReset =
     release === undefined ? undefined : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot))[0];
   return {
@@ -108,7 +110,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(action === "update" && snapshot.policy?.pauseReason === "no upgrade" && nameOverwrittenControllers(snapshot)),
     ...(action === "fail" && !isRedefinitionRefused && canBeCreatedAnew(snapshot) && { failsOnlyWhileLive: true }),
     rows,
-    ...measureExtent(snapshot, action, rows),
+    ...measureExtent(applied, action, rows),
     ...(admittedPaths.length > 0 && { admittedPaths }),
     comparison: collectComparisonFacts(snapshot, action),
     ...collectControllerSpecs(snapshot),

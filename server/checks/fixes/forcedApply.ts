@@ -1,14 +1,12 @@
 /** Builds the kubectl command for a resolution that needs one forced apply. */
 
-import { lastAppliedAnnotation, lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
-import { has } from "../../../shared/fieldpath/set.ts";
-import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { isLabelledAsHelms } from "../../../shared/manifest/helmMetadata.ts";
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
-import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getForceConflictsOption } from "../../../shared/ownership/owners/managers.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
 import { findDroppedFields } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { isMigratedByKubectl } from "../../../shared/ownership/prediction/kubectlMigration.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { composeApplyCommand, findCommonKubectlTarget } from "../../../shared/ownership/wording/kubectlCommands.ts";
 
@@ -46,12 +44,12 @@ export function composeForcedKubectlApply(file: SavedFile): string | undefined {
  * Whether kubectl applies the file as this manager, and the file contains everything the manager applies to the object.
  */
 function isCompleteKubectlApply(snapshot: Snapshot, manager: string): boolean {
-  const { applier, live, object, duplicates } = snapshot;
+  const { applier, object, duplicates } = snapshot;
   if (!applier.decided || applier.manager !== manager || applier.with !== "server-side" || duplicates !== undefined)
     return false;
   // An object labelled as managed by Helm is rendered chart output, which Helm applies, not kubectl.
   if (containsPlaceholder(object) || isLabelledAsHelms(object.value)) return false;
-  return sendsCompleteObject(snapshot) && !(live.state === "live" && triggersClientSideMigration(live.live));
+  return sendsCompleteObject(snapshot) && !isMigratedByKubectl(snapshot);
 }
 
 /**
@@ -60,15 +58,4 @@ function isCompleteKubectlApply(snapshot: Snapshot, manager: string): boolean {
 function sendsCompleteObject(snapshot: Snapshot): boolean {
   const isPredictable = !["refused", "undecided"].includes(predict(snapshot).verdict);
   return isPredictable && !isPartialManifest(snapshot) && findDroppedFields(snapshot).removed.length === 0;
-}
-
-/**
- * Whether `kubectl apply --server-side`, under any manager name, would migrate the client-side managedFields entries
- * and then drop their fields. This includes an object that has the last-applied annotation but no managedFields: the
- * server first gives it an entry that owns the annotation.
- */
-function triggersClientSideMigration({ object, managedFields }: LiveObject): boolean {
-  if (stringAt(object, "metadata", "annotations", lastAppliedAnnotation) === undefined) return false;
-  const lastAppliedOwners = managedFields.filter((entry) => has(entry.fields, lastAppliedPath));
-  return lastAppliedOwners.length === 0 || lastAppliedOwners.some(({ operation }) => operation === "Update");
 }

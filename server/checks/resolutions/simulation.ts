@@ -22,7 +22,7 @@ import {
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
-import { predictSettledState } from "../../../shared/ownership/consequences/stateAfter.ts";
+import { predictStateAfter } from "../../../shared/ownership/consequences/stateAfter.ts";
 import { findIgnoredField, withLookedUpValues } from "../../../shared/ownership/model/ignoredFields.ts";
 import { withReleasedManifest } from "../../../shared/ownership/model/releaseState.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -142,7 +142,7 @@ export function withLiveValues(snapshot: Snapshot, paths: readonly FieldPath[]):
  */
 export const predictResolvedState: (snapshot: Snapshot) => ObjectState | undefined = memoize((snapshot) => {
   const withoutRefusedFields = predict(snapshot).verdict === "refused" ? dropRefusedFields(snapshot) : undefined;
-  return predictSettledState(withoutRefusedFields ?? snapshot);
+  return predictStateAfter(withoutRefusedFields ?? snapshot);
 });
 
 function reachesIntent(

@@ -7,15 +7,13 @@
  * CD's sync.
  */
 
-import { upgradeManagedFields } from "../../apply/csaUpgrade.ts";
-import { kubectlManager, lastAppliedAnnotation, lastAppliedPath } from "../../apply/lastApplied.ts";
+import { kubectlManager } from "../../apply/lastApplied.ts";
 import { withoutManagedFields } from "../../apply/liveObject.ts";
-import { decodeManagedFields, encodeManagedFields, serializeManagerIdentity } from "../../apply/managedFields.ts";
+import { serializeManagerIdentity } from "../../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { compareUtf8Strings } from "../../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
-import { createFieldSet, fieldSetFromPaths, has, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
-import { stringAt, type Value } from "../../fieldpath/value.ts";
+import { fieldSetFromPaths, has, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
+import type { Value } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { compare } from "../../typed/compare.ts";
@@ -38,6 +36,11 @@ import {
 } from "../owners/managerTable.ts";
 import { computeAppliedLeafFields, ownsLastAppliedAnnotation, readLastAppliedObject } from "../owners/owners.ts";
 import { findDroppedFields, type RemovedField } from "../prediction/fields/droppedFields.ts";
+import {
+  hasLastAppliedAnnotation,
+  mergeUpdateEntries,
+  takeOverClientSideEntries,
+} from "../prediction/kubectlMigration.ts";
 import { type FieldConflict, predict } from "../prediction/predict.ts";
 import { getFinalApplyOutcome, listRefusedFields } from "../refusals/outcome.ts";
 import { formatFieldPaths } from "../wording/groupByAncestor.ts";
@@ -98,9 +101,9 @@ export const predictMigration: (snapshot: Snapshot) => ServerSideMigration | Mig
  * Whether the object has an entry from Helm 3, or from kubectl's client-side apply together with its annotation.
  * Objects that predate managedFields have only the annotation.
  */
-export function isAppliedClientSide({ object, managedFields }: LiveObject): boolean {
-  if (managedFields.length === 0) return getLastAppliedAnnotation(object) !== undefined;
-  return managedFields.some(
+export function isAppliedClientSide(live: LiveObject): boolean {
+  if (live.managedFields.length === 0) return hasLastAppliedAnnotation(live);
+  return live.managedFields.some(
     (entry) =>
       ownsLastAppliedAnnotation(entry) || (entry.operation === "Update" && helmManagers.includes(entry.manager)),
   );
@@ -157,6 +160,7 @@ function simulateMigration(
       ...snapshot,
       applier: { ...applier, force: false, partial: false },
       live: { ...liveAnswer, live },
+      skippedMigration: { refusedPaths: [] },
     };
     const stepResult =
       step === "apply"
@@ -214,66 +218,14 @@ type MigrationStep = "apply" | ((live: LiveObject, snapshot: Snapshot) => LiveOb
 /** A tool's migration steps in order; undefined if it is not known to migrate entries. */
 function listMigrationSteps({ manager }: DecidedApplier): readonly MigrationStep[] | undefined {
   const createTakeoverStep =
-    (listManagersToMerge: (live: LiveObject) => readonly string[]): MigrationStep =>
+    (clientSideManager: string): MigrationStep =>
     (live) =>
-      mergeUpdateEntries(live, listManagersToMerge(live), manager);
-  const kubectlSteps: MigrationStep[] = ["apply"];
-  if (manager === kubectlManager) kubectlSteps.push(addLastAppliedEntry);
-  kubectlSteps.push(createTakeoverStep(listLastAppliedOwners), "apply");
+      mergeUpdateEntries(live, [clientSideManager], manager);
+  const kubectlSteps: MigrationStep[] = ["apply", (live) => takeOverClientSideEntries(live, manager), "apply"];
   if (manager === fluxManager) return [(live, snapshot) => getLiveWithAdoptedEntries(snapshot, live), "apply"];
-  if (helmManagers.includes(manager)) return [createTakeoverStep(() => [manager]), "apply"];
-  if (manager === argoManager) return [createTakeoverStep(() => [kubectlClientSideManager]), ...kubectlSteps];
+  if (helmManagers.includes(manager)) return [createTakeoverStep(manager), "apply"];
+  if (manager === argoManager) return [createTakeoverStep(kubectlClientSideManager), ...kubectlSteps];
   return getForceConflictsOption(manager)?.tool === "kubectl" ? kubectlSteps : undefined;
-}
-
-/** Merges the client-side managers' Update entries into the server-side manager's Apply entry. */
-function mergeUpdateEntries(
-  live: LiveObject,
-  clientSideManagers: readonly string[],
-  serverSideManager: string,
-): LiveObject {
-  const encodedEntries = encodeManagedFields(live.managedFields);
-  const { entries = [] } = upgradeManagedFields(encodedEntries, {
-    clientSideManagers,
-    serverSideManager,
-    subresource: "",
-  });
-  return {
-    ...live,
-    managedFields: decodeManagedFields(new Map([["metadata", new Map([["managedFields", entries]])]])).entries,
-  };
-}
-
-/** The managers whose Update entries own the last-applied annotation. */
-function listLastAppliedOwners({ managedFields }: LiveObject): readonly string[] {
-  return [...new Set(managedFields.filter(ownsLastAppliedAnnotation).map(({ manager }) => manager))].sort(
-    compareUtf8Strings,
-  );
-}
-
-/**
- * With its default manager name, kubectl preserves the last-applied annotation through a separate managedFields entry.
- */
-function addLastAppliedEntry(live: LiveObject): LiveObject {
-  const isOwnedByApplyEntry = live.managedFields.some(
-    ({ operation, fields }) => operation === "Apply" && has(fields, lastAppliedPath),
-  );
-  const apiVersion = stringAt(live.object, "apiVersion");
-  if (isOwnedByApplyEntry || apiVersion === undefined || getLastAppliedAnnotation(live.object) === undefined)
-    return live;
-  const entry: ManagedFieldsEntry = {
-    manager: "kubectl-last-applied",
-    operation: "Apply",
-    apiVersion,
-    subresource: "",
-    time: undefined,
-    fields: createFieldSet(lastAppliedPath),
-  };
-  return { ...live, managedFields: [...live.managedFields, entry] };
-}
-
-function getLastAppliedAnnotation(object: Value): string | undefined {
-  return stringAt(object, "metadata", "annotations", lastAppliedAnnotation);
 }
 
 /**

@@ -6,16 +6,16 @@ import { withDefaults } from "../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../model/snapshot.ts";
 import { convertMaskedStringData } from "../model/stringData.ts";
 import { getUpdateManager } from "../prediction/clientSideApply.ts";
-import { getEntryOutcome } from "../prediction/fields/leftovers.ts";
 import { predict } from "../prediction/predict.ts";
 import { getNormalizedSentObject } from "../prediction/sentObject.ts";
+import { withoutRefusedMigration } from "../refusals/decisiveWrite.ts";
 import { predictDriftCorrection } from "./driftCorrection.ts";
-import { predictMigration } from "./migration.ts";
 
 export type ObjectState = Omit<LiveObject, "problems">;
 
 /** The state after the apply, or after a forced one if it conflicts. Undefined if the result is not known. */
 export function predictStateAfter(snapshot: Snapshot): ObjectState | undefined {
+  if (withoutRefusedMigration(snapshot) !== snapshot) return predictStateAfter(withoutRefusedMigration(snapshot));
   const stateBefore = "live" in snapshot.live ? snapshot.live.live : undefined;
   const { verdict, result, predictWithForce } = predict(snapshot);
   const forcedResult = result === undefined ? predictWithForce?.() : undefined;
@@ -52,21 +52,4 @@ function predictOwnersAfterPatch(snapshot: Snapshot, object: Value): ObjectState
     subresource: "",
     resetFields,
   });
-}
-
-/**
- * Like `predictStateAfter`, but includes the follow-up requests of the same command. After its first server-side apply,
- * kubectl takes over the client-side managedFields entry and then applies again.
- */
-export function predictSettledState(snapshot: Snapshot): ObjectState | undefined {
-  const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
-  const migration = entries.some((entry) => getEntryOutcome(snapshot, entry) === "migrated")
-    ? predictMigration(snapshot)
-    : undefined;
-  if (migration === undefined || "problem" in migration) return predictStateAfter(snapshot);
-  return { ...migration.after, object: convertMaskedStringData(migration.after.object) };
-}
-
-export function predictSettledObject(snapshot: Snapshot): Value | undefined {
-  return predictSettledState(snapshot)?.object;
 }

@@ -40,6 +40,11 @@ export interface Snapshot {
     readonly refusedSnapshot: Snapshot | undefined;
   };
   /**
+   * Set if this snapshot predicts only kubectl's first request, without its migration from client-side apply.
+   * `refusedPaths` are the fields for which the server refuses the second one.
+   */
+  readonly skippedMigration?: { readonly refusedPaths: readonly FieldPath[] };
+  /**
    * For a deployment hook: the live object of the same name that the hook's last run left behind. The hook itself is
    * predicted as a new object.
    */

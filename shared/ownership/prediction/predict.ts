@@ -27,13 +27,14 @@ import { removeItems } from "../../typed/remove.ts";
 import { groupBy, memoize } from "../../util/collections.ts";
 import { withDefaults } from "../model/defaults.ts";
 import { getServerAnswer } from "../model/serverAnswer.ts";
-import type { LiveObject, Snapshot } from "../model/snapshot.ts";
+import type { DecidedApplier, LiveObject, Snapshot } from "../model/snapshot.ts";
 import { getUpToDateLiveObject } from "../model/snapshot.ts";
 import { convertMaskedStringData } from "../model/stringData.ts";
 import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
 import { describeStaleness, formatShortFieldPath } from "../wording/words.ts";
 import { repeatAdmission } from "./admission/repeat.ts";
 import { applyClientSide, findAnnotationSizeError } from "./clientSideApply.ts";
+import { completeMigration, isMigratedByKubectl } from "./kubectlMigration.ts";
 import { maySendLiveValue } from "./placeholderValues.ts";
 import {
   findFatalValidationErrors,
@@ -92,10 +93,7 @@ export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
   return conflicts.length === 0 ? prediction : { ...prediction, verdict: "conflict", conflicts };
 });
 
-const predictWithDeployerSteps = memoize(
-  (snapshot: Snapshot): Prediction =>
-    computePrediction(snapshot, getNormalizedSentObject(snapshot), getLiveWithAdoptedEntries),
-);
+const predictWithDeployerSteps = memoize((snapshot: Snapshot): Prediction => computePrediction(snapshot, true));
 
 /** Treats an object saved without managedFields as having none in the cluster either. */
 export function assumeNoManagedFields(snapshot: Snapshot): Snapshot {
@@ -105,9 +103,9 @@ export function assumeNoManagedFields(snapshot: Snapshot): Snapshot {
     : snapshot;
 }
 
-/** Predicts the request alone, without Flux's preparatory steps, for comparison with a dry run. */
+/** Predicts one request alone, without Flux's preparatory steps or kubectl's migration, as a dry run answers it. */
 export const predictWithoutDeployerSteps: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
-  computePrediction(snapshot, getNormalizedSentObject(snapshot), (_, live) => live),
+  computePrediction(snapshot, false),
 );
 
 /**
@@ -150,11 +148,7 @@ const predictWithLiveTypes = memoize((snapshot: Snapshot): Value | undefined => 
   return findMistypedPlaceholders(typed).length === 0 ? predictObjectAfterApply(typed) : undefined;
 });
 
-function computePrediction(
-  snapshot: Snapshot,
-  config: Value,
-  prepareLiveObject: (snapshot: Snapshot, live: LiveObject) => LiveObject,
-): Prediction {
+function computePrediction(snapshot: Snapshot, hasDeployerSteps: boolean): Prediction {
   const { applier, kind, live } = snapshot;
   if (live.state === "ownersUnknown") return createUndecidedPrediction("the object in the dump has no managedFields");
   if (live.state !== "live" && live.state !== "absent")
@@ -181,16 +175,7 @@ function computePrediction(
   const outcome =
     isPatch && live.state === "live"
       ? applyClientSide(snapshot, live.live)
-      : predictApply({
-          live: live.state === "live" ? prepareLiveObject(snapshot, live.live) : undefined,
-          config,
-          type: kind.type,
-          typeAt: kind.typeAt,
-          manager: applier.manager,
-          force: applier.force === true,
-          subresource: "",
-          resetFields: kind.resetFields,
-        });
+      : applyServerSide(snapshot, applier, hasDeployerSteps);
   const admit = (object: Value): Value => repeatAdmission(snapshot, object);
   switch (outcome.verdict) {
     case "accepted": {
@@ -242,6 +227,23 @@ function computePrediction(
   }
 }
 
+function applyServerSide(snapshot: Snapshot, applier: DecidedApplier, hasDeployerSteps: boolean): ApplyOutcome {
+  const { kind } = snapshot;
+  const live = snapshot.live.state === "live" ? snapshot.live.live : undefined;
+  const request = {
+    live: live && hasDeployerSteps ? getLiveWithAdoptedEntries(snapshot, live) : live,
+    config: getNormalizedSentObject(snapshot),
+    type: kind.type,
+    typeAt: kind.typeAt,
+    manager: applier.manager,
+    force: applier.force === true,
+    subresource: "",
+    resetFields: kind.resetFields,
+  };
+  const outcome = predictApply(request);
+  return hasDeployerSteps && isMigratedByKubectl(snapshot) ? completeMigration(snapshot, request, outcome) : outcome;
+}
+
 /** Passes a lazy outcome through admission, once. */
 function admitLazily(snapshot: Snapshot, predictOutcome: () => ApplyOutcome): () => ApplyOutcome {
   let admitted: ApplyOutcome | undefined;
@@ -283,9 +285,10 @@ function isUnchangedAfterDefaulting(snapshot: Snapshot, { object }: NonNullable<
   if (live.state !== "live") return false;
   const liveObject = withoutManagedFields(live.live.object);
   const objectAfter = withDefaults(snapshot, [], object, liveObject).value;
-  // Ignore the last-applied annotation: a client-side apply always writes it, and a replace or a deployer's adoption
-  // may remove it.
+  // Ignore the last-applied annotation: a client-side apply always writes it, and a replace, a migration or a
+  // deployer's adoption may remove it.
   const ignoresLastApplied =
+    isMigratedByKubectl(snapshot) ||
     snapshot.policy?.managerAdoption?.includesLastAppliedOwners === true ||
     (snapshot.applier.decided && ["client-side", "replace"].includes(snapshot.applier.with));
   return ignoresLastApplied

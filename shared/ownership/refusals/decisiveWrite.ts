@@ -1,7 +1,7 @@
 /**
  * Finds the request that decides an apply's result, for a deployer that sends more than one request. Flux first sends a
  * dry run, and only then adopts kubectl's fields. If the dry run is refused and `force` is set, Flux deletes the object
- * and creates it again.
+ * and creates it again. kubectl's migration from client-side apply is a second request, whose refusal is only a warning.
  */
 
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -10,16 +10,19 @@ import { memoize } from "../../util/collections.ts";
 import { getServerAnswer } from "../model/serverAnswer.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../owners/deployers.ts";
+import { isMigratedByKubectl } from "../prediction/kubectlMigration.ts";
 import { predict } from "../prediction/predict.ts";
 import { findExclusiveFieldPairs } from "./excludedFields.ts";
+import { findImmutableFieldChanges } from "./validation/immutable.ts";
 import { findInvalidFields } from "./validation/invalidFields.ts";
 
 /**
  * Returns the snapshot for the request that decides the apply's result. That is the deployer's dry run if the server
- * refuses it, or the creation if the deployer deletes and recreates the object. In all other cases, returns `snapshot`
- * unchanged.
+ * refuses it, the creation if the deployer deletes and recreates the object, or kubectl's first request if its second
+ * is refused. In all other cases, returns `snapshot` unchanged.
  */
 export const getDecisiveSnapshot: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
+  if (withoutRefusedMigration(snapshot) !== snapshot) return withoutRefusedMigration(snapshot);
   const { live, policy } = snapshot;
   if (live.state !== "live" || live.stale !== undefined || policy === undefined) return snapshot;
   if (getServerAnswer(snapshot) !== undefined) return snapshot;
@@ -37,6 +40,13 @@ export const getDecisiveSnapshot: (snapshot: Snapshot) => Snapshot = memoize((sn
   return policy.recreation && recreatesIfInvalid && predict(dryRun).verdict !== "refused"
     ? toCreation(policy.recreation.because, dryRun)
     : dryRun;
+});
+
+/** The snapshot of kubectl's first request alone, if the server refuses the object that its migration would leave. */
+export const withoutRefusedMigration: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
+  if (!isMigratedByKubectl(snapshot) || getServerAnswer(snapshot) !== undefined) return snapshot;
+  const refusedPaths = [...findImmutableFieldChanges(snapshot).map(({ path }) => path), ...listInvalidPaths(snapshot)];
+  return refusedPaths.length === 0 ? snapshot : { ...snapshot, skippedMigration: { refusedPaths } };
 });
 
 function withoutLateAdoption(snapshot: Snapshot): Snapshot {

@@ -8,9 +8,9 @@ import {
   findValidationErrors,
   getValidationErrorPath,
 } from "../../../../shared/ownership/prediction/schemaProblems.ts";
+import { findPatchMergeKey } from "../../../../shared/ownership/prediction/threeWayDiff/lostByPatch.ts";
 import { findRowsOf, listDiffRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
-import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import type { Rule } from "../rule.ts";
@@ -89,14 +89,6 @@ export function countLiveCopies({ live, kind }: Snapshot, itemPath: FieldPath): 
     typeAtPath(kind.type, listPath),
   );
   return items.filter(({ element }) => equalPaths([...listPath, element], itemPath)).length;
-}
-
-/** The field by which a strategic merge patch identifies this list item. Any other patch sends a list as a whole. */
-function findPatchMergeKey({ kind }: Snapshot, itemPath: FieldPath): string | undefined {
-  const listElement = itemPath.at(-2);
-  if (itemPath.at(-1)?.kind !== "key" || listElement?.kind !== "field") return undefined;
-  const parentType = typeAtPath(kind.type, itemPath.slice(0, -2));
-  return parentType && resolveSchemaType(parentType)?.map?.fields.get(listElement.name)?.patch?.mergeKey;
 }
 
 /** Explains the patch merge key, such as "kubectl apply tells ports apart by number alone". */

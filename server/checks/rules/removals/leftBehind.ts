@@ -4,11 +4,7 @@ import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
 import { replicasPath } from "../../../../shared/ownership/model/defaults.ts";
 import { findFailedRevision } from "../../../../shared/ownership/model/releaseState.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import {
-  getForceConflictsOption,
-  getManagerDisplayName,
-  getManagerTool,
-} from "../../../../shared/ownership/owners/managers.ts";
+import { getManagerDisplayName, getManagerTool } from "../../../../shared/ownership/owners/managers.ts";
 import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners/owners.ts";
 import { getManagerRole, hasCopiedManifest } from "../../../../shared/ownership/owners/roles.ts";
 import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
@@ -25,7 +21,11 @@ import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/o
 import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { listOmittedRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
-import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import {
+  describeFieldGroup,
+  formatFieldPaths,
+  type NonEmptyArray,
+} from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
@@ -48,7 +48,8 @@ import { isLeftToItsWriter } from "../threeWayDiff/severity.ts";
  *
  * Other fields of controllers and unknown managers are not reported, nor are defaults. Where your tool takes over the
  * old entry by itself, as kubectl, Flux and Argo CD do with a client-side apply, the finding says that the next apply
- * deletes the fields.
+ * deletes the fields. If the server refuses that, as for a PVC's `storageClassName`, kubectl only warns, and every later
+ * apply fails. That is an error.
  *
  * What to do: write a field into the file if it is wanted. Then [remove the old
  * manager](../field-still-there.md#2-remove-the-old-manager) with the finding's command, or with `kubectl ownership
@@ -81,7 +82,7 @@ export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArra
   // Skip a live field that cannot be combined with a field of the manifest: the `excluded-field` rule reports it.
   const exclusions = findExclusiveFieldPairs(snapshot);
   const unreported = leftovers
-    .filter(({ path, outcome }) => outcome !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)))
+    .filter(({ path, outcome }) => outcome === "stays" || !removed.some((field) => pathsOverlap(field.path, path)))
     .filter(({ path }) => !exclusions.some(({ stays }) => isAtOrBelow(path, stays)));
   const groups = groupBy(
     selectUnsuppressed(snapshot, leftBehind.code, unreported),
@@ -145,9 +146,18 @@ export function isWithheld({ withheld }: Retirement, { path }: Leftover): boolea
   return withheld.some((field) => pathsOverlap(field.path, path));
 }
 
-type Statement = Pick<RuleFinding, "verdict" | "detail">;
+type Statement = Pick<RuleFinding, "verdict" | "detail" | "severity">;
 
 function describeStayingFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
+  const refused = group.filter(({ path }) =>
+    snapshot.skippedMigration?.refusedPaths.some((one) => pathsOverlap(one, path)),
+  );
+  if (refused.length > 0)
+    return {
+      verdict: "failsLater",
+      severity: "error",
+      detail: `kubectl takes over ${formatFieldPaths(refused)} from a client-side apply, and the server refuses the removal`,
+    };
   return describeStaying(
     snapshot,
     group,
@@ -160,12 +170,16 @@ function describeDeletedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover
   const [{ live, outcome }] = group;
   const deletion = `delete ${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`;
   if (outcome === "adopted") return { verdict: "changes", detail: `${deletion}: ${policy?.managerAdoption?.because}` };
-  if (applier.decided && getForceConflictsOption(applier.manager)?.tool === "pulumi")
+  if (outcome === "mayBeAdopted")
     return {
       verdict: "possiblyChanges",
       detail: `${deletion}: Pulumi takes over that entry when it updates the object`,
     };
-  return { verdict: "changes", detail: `${deletion}, if kubectl applies it. Other tools leave it` };
+  const isKubectl = applier.decided && getManagerTool(applier.manager) === "kubectl";
+  return {
+    verdict: "changes",
+    detail: `${deletion}${isKubectl ? "" : ", if kubectl applies it. Other tools leave it"}`,
+  };
 }
 
 export function isInCurrentEntry({ applier }: Snapshot, { owner }: Leftover): boolean {

@@ -6,7 +6,7 @@ import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { predictSettledObject, predictStateAfter } from "../../../../shared/ownership/consequences/stateAfter.ts";
+import { predictStateAfter } from "../../../../shared/ownership/consequences/stateAfter.ts";
 import { findDefaultOfLiveField } from "../../../../shared/ownership/model/defaults.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
@@ -36,7 +36,7 @@ export interface StepEffects {
 
 export function predictStepEffects(before: Snapshot, after: Snapshot): StepEffects {
   const immediate = listDifferences(before, getUpToDateLiveObject(after.live)) ?? [];
-  const ofNextApply = listDifferences(after, predictSettledObject(withoutFailures(after)));
+  const ofNextApply = listDifferences(after, predictStateAfter(withoutFailures(after))?.object);
   const knownKeys = getKeysWithoutPatch(before);
   const caused = [...immediate, ...(ofNextApply ?? []).filter((consequence) => !knownKeys.has(toKey(consequence)))];
   const conflictPaths = listBlockingConflicts(after).map(({ path }) => path);

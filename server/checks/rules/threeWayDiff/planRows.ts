@@ -2,9 +2,12 @@
 
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, listAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { printContent } from "../../../../shared/hunks/pairItems.ts";
 import { differsOnlyInNotation, findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
+import type { Severity } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findConflict } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { mayGoWithAdoptedEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { joinRows, type RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import {
   type DifferingField,
@@ -13,10 +16,11 @@ import {
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
-import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
+import { predict, predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   dependsOnUnknownValue,
   isLeftToLaterCopy,
+  touchesInvalidField,
 } from "../../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
 import { judgeRow, readStoredBase } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import {
@@ -120,7 +124,9 @@ function findEffect(snapshot: Snapshot, row: DiffRow): RowEffect | undefined {
   if (isLeftToLaterCopy(snapshot, row) || isDeclaredElsewhere(snapshot, row)) return undefined;
   const severity = rateRow(snapshot, row);
   const outcome = judgeRow(snapshot, row);
+  if (isInventedByRefusal(snapshot, row, severity)) return undefined;
   if (!row.isChanged) {
+    if (severity !== undefined && mayGoWithAdoptedEntry(snapshot, row)) return "may-change";
     const isLost = severity === "warning" || (severity === "information" && leavesOwnItems(snapshot, row));
     if (outcome === "not-arriving" && isLost) return "not-arriving";
     const isExplained = severity !== undefined || row.admission?.recurs || listOtherHolders(snapshot, row).length > 0;
@@ -130,6 +136,15 @@ function findEffect(snapshot: Snapshot, row: DiffRow): RowEffect | undefined {
   if (row.written === undefined && needsWholeFile(snapshot, row)) return "may-change";
   if (severity !== "warning" || outcome === "not-arriving") return "changes";
   return outcome === "undone" ? "undoes" : "overwrites";
+}
+
+/**
+ * The rows of a refused manifest come from the rest of it. They say nothing of a refused field, and a field that seems
+ * to be gone may only be misplaced, so a removal shows only if a finding warns of it.
+ */
+function isInventedByRefusal(snapshot: Snapshot, row: DiffRow, severity: Severity | undefined): boolean {
+  if (predict(snapshot).verdict !== "refused") return false;
+  return touchesInvalidField(snapshot, row) || (row.isChanged && row.written === undefined && severity !== "warning");
 }
 
 function toPlanRows(
@@ -147,15 +162,22 @@ function toPlanRows(
   // The live value is left out too, since it may have been filled in from a Secret.
   if (rows.some((row) => dependsOnUnknownValue(snapshot, row)))
     return [{ ...createSummaryRow(path, "(known after apply)"), ...common }];
-  if (rows.every((row) => equalPaths(row.path, path)))
-    return rows.map((row) => ({
-      ...common,
-      before: row.theirs,
-      after: row.result,
-      ...(isContestedRow(common) && describeContest(snapshot, row)),
-    }));
-  const after = rows[0].isChanged ? valueAtPath(predictStoredResult(snapshot), path, snapshot.kind.type) : live;
-  return [{ ...common, before: live, after }];
+  const ownRows = rows.filter((row) => equalPaths(row.path, path));
+  const planRows: PlanRow[] = ownRows.map((row) => ({
+    ...common,
+    before: row.theirs,
+    after: effect === "may-change" && !row.isChanged ? undefined : row.result,
+    ...(isContestedRow(common) && describeContest(snapshot, row)),
+  }));
+  if (ownRows.length < rows.length) {
+    const stays = !rows[0].isChanged && effect !== "may-change";
+    const after = rows[0].isChanged ? valueAtPath(predictStoredResult(snapshot), path, snapshot.kind.type) : undefined;
+    planRows.unshift({ ...common, before: live, after: stays ? live : after });
+  }
+  if (planRows.length === 1) return planRows;
+  // Equal copies of a list item that end alike share a row.
+  const copies = groupBy(planRows, ({ before = null, after = null }) => printContent([before, after]));
+  return [...copies.values()].map(([first]) => first);
 }
 
 /** The stored result may have the live spelling, so a row of equal values shows that of the file. */

@@ -48,6 +48,7 @@ import { hasOnlyOwnChanges } from "../../../../shared/ownership/prediction/histo
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { isAddedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
 import { isRowInDoubt } from "../../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
+import { mayBeLostByLastPatch } from "../../../../shared/ownership/prediction/threeWayDiff/lostByPatch.ts";
 import type { RowOutcome } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import { judgeRow, restoresRemovedValue } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
@@ -84,6 +85,7 @@ const severityTable: readonly SeverityLine[] = [
   },
   { outcomes: ["undone"], when: mayUndoOwnApply, severity: "information" },
   { outcomes: ["undone"], severity: "warning" },
+  { outcomes: ["unattributed"], when: mayBeLostByLastPatch, severity: "information" },
   { outcomes: ["unattributed"], when: mayEditRemovedItem, severity: "information" },
   { outcomes: ["unattributed"], when: losesOthersValue, severity: "warning" },
   { outcomes: ["unattributed"], when: losesSecretValue, severity: "warning" },

@@ -8,11 +8,12 @@ import { extendDetail, verdictsOfFailures } from "../../../../shared/ownership/m
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findDroppedFields, type RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import { findLeftovers, getEntryOutcome } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findLeftovers, mayGoWithAdoptedEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { isAddition, isScaleToZero, joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { wasNeverCommitted } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
+import { mayBeLostByLastPatch } from "../../../../shared/ownership/prediction/threeWayDiff/lostByPatch.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import type { DiffRow } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import {
@@ -37,6 +38,7 @@ import {
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isEmptySecretValue, isSecretData } from "../advice/secrets.ts";
+import { lostItem } from "../lists/lostItem.ts";
 import { describeStaying, selectUnsuppressed } from "../missingFields.ts";
 import { conjugateSetForManagers } from "../ownership/conflictMessages.ts";
 import { editedByHand } from "../ownership/editedByHand.ts";
@@ -102,6 +104,7 @@ function chooseTopic(snapshot: Snapshot, row: DiffRow): keyof typeof topics {
   if (outcome === "differs") return row.written === undefined ? "added" : "addedToValue";
   if (row.written === undefined) return row.theirs === undefined ? "defaulted" : "deleted";
   if (outcome !== "unattributed") return "overwritten";
+  if (mayBeLostByLastPatch(snapshot, row)) return "lostByPatch";
   if (isAddition(row)) return "possiblyRemoved";
   return mayEditRemovedItem(snapshot, row) ? "possiblyRestored" : "overwritten";
 }
@@ -142,6 +145,15 @@ const topics = {
         ...locateGroup(group),
         verdict: "changes",
         detail: `also put back ${formatFieldPaths(group)}, which the server fills in`,
+      })),
+  },
+  lostByPatch: {
+    rule: lostItem,
+    describe: (_snapshot, fields) =>
+      fields.map((field) => ({
+        ...locateGroup([field]),
+        verdict: "changes",
+        detail: `restore ${formatShortFieldPath(field.path)}, which the last apply probably lost: two items had its key`,
       })),
   },
   possiblyRemoved: {
@@ -190,9 +202,7 @@ function describeStayingGroup(snapshot: Snapshot, group: NonEmptyArray<RowField>
   const [{ live = null, managers, rows }] = group;
   const subject = describeFieldGroup(group, live);
   const pronoun = pluralize(group.length, "it", "them");
-  const holders = rows.flatMap((row) => row.holders);
-  // The result is that of one request, and the tool's migration of these entries follows it.
-  if (holders.length > 0 && holders.every((holder) => getEntryOutcome(snapshot, holder) === "migrated"))
+  if (rows.every((row) => mayGoWithAdoptedEntry(snapshot, row)))
     return {
       ...locateGroup(group),
       verdict: "possiblyChanges",

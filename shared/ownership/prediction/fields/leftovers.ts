@@ -64,11 +64,11 @@ export interface Leftover {
   readonly otherHolders: readonly ManagedFieldsEntry[];
   /**
    * What the next apply does to the field. `adopted`: the deployer takes over the owner's managedFields entry, so its
-   * apply deletes the field. `migrated`: the same, but in an extra request that no dry run shows. `dropped`: the
-   * apply deletes what the file no longer has, and the other manager's part goes with it. `findLeftovers` lists no
-   * such field.
+   * apply deletes the field. `migrated`: the same, but in kubectl's second request. `mayBeAdopted`: the same, but
+   * only if the tool finds something to update, so the predicted object keeps the field. `dropped`: the apply deletes
+   * what the file no longer has, and the other manager's part goes with it. `findLeftovers` lists no such field.
    */
-  readonly outcome: "stays" | "adopted" | "migrated" | "dropped";
+  readonly outcome: "stays" | "adopted" | "migrated" | "mayBeAdopted" | "dropped";
 }
 
 /** All leftovers, by entry. Empty if the live object or the applier is not known. */
@@ -181,11 +181,17 @@ export function getEntryOutcome(snapshot: Snapshot, entry: ManagedFieldsEntry): 
   if (!applier.decided || applier.with !== "server-side") return "stays";
   if (isEntryAdoptedByApplier(snapshot, entry)) return "adopted";
   const tool = getForceConflictsOption(applier.manager)?.tool;
-  if (tool === "kubectl") return ownsLastAppliedAnnotation(entry) ? "migrated" : "stays";
+  if (tool === "kubectl") return ownsLastAppliedAnnotation(entry) && !snapshot.skippedMigration ? "migrated" : "stays";
   // Counterpart in Go: `fixCSAFieldManagers` of Pulumi's provider, which runs before each update.
   const entryTool = getManagerTool(entry.manager);
   const isTakenByPulumi = entryTool === "kubectl" || (entry.operation === "Update" && entryTool === "pulumi");
-  return tool === "pulumi" && isTakenByPulumi ? "migrated" : "stays";
+  return tool === "pulumi" && isTakenByPulumi ? "mayBeAdopted" : "stays";
+}
+
+/** Whether a field that the predicted object keeps is deleted after all if the tool takes over its holders' entries. */
+export function mayGoWithAdoptedEntry(snapshot: Snapshot, { written, holders }: DiffRow): boolean {
+  const mayBeAdopted = (holder: ManagedFieldsEntry): boolean => getEntryOutcome(snapshot, holder) === "mayBeAdopted";
+  return written === undefined && holders.length > 0 && holders.every(mayBeAdopted);
 }
 
 function toLeftover(
@@ -210,7 +216,8 @@ function toLeftover(
   const isInResult =
     objectAfter === undefined || valueAtPath(mergeStringDataIntoData(objectAfter), path, type) !== undefined;
   // A field that the apply deletes without adopting another entry is reported by the rule `removes-field` instead.
-  if (outcome !== "adopted" && !isInResult) return undefined;
+  if (outcome !== "adopted" && outcome !== "migrated" && !isInResult) return undefined;
+  if (outcome === "migrated" && objectAfter !== undefined && !row.isChanged) return undefined;
   // If another entry that is not adopted also owns the field, the field stays, and is reported as that entry's leftover
   // instead.
   const keepers = [...holders.keys()].filter(

@@ -19,7 +19,7 @@ import type { NonEmptyArray } from "../../wording/groupByAncestor.ts";
 import { listOtherHolders } from "../otherHolders.ts";
 import type { FieldConflict } from "../predict.ts";
 import type { DiffRow } from "../threeWayDiff/rows.ts";
-import { findRowsOf, getWrittenObject } from "../threeWayDiff/rows.ts";
+import { findRowsOf, getWrittenObject, predictStoredResult } from "../threeWayDiff/rows.ts";
 /** A field with its rows. `managers` are the holders other than this deployer, and may be empty. */
 export interface RowField extends FieldConflict {
   readonly rows: NonEmptyArray<DiffRow>;
@@ -54,12 +54,14 @@ export function toRowField(
 }
 
 /**
- * The outermost item or struct around a row that the cluster lacks, or the outermost item that the file lacks. A list
- * or map vanishes with its last entry, but its entries are decided one by one.
+ * The outermost item or struct around a row that the cluster lacks, or the outermost item that the file or the
+ * result lacks. A list or map vanishes with its last entry, but its entries are decided one by one.
  */
-function widenRow({ object, live, kind }: Snapshot, { path, theirs, written }: DiffRow): FieldPath {
-  if (theirs !== undefined && written !== undefined) return path;
-  const lackingObject = theirs === undefined ? (getUpToDateLiveObject(live) ?? null) : getWrittenObject(object);
+function widenRow(snapshot: Snapshot, { path, theirs, written, result }: DiffRow): FieldPath {
+  const { object, live, kind } = snapshot;
+  if (theirs !== undefined && written !== undefined && result !== undefined) return path;
+  let lackingObject = written === undefined ? getWrittenObject(object) : predictStoredResult(snapshot);
+  if (theirs === undefined) lackingObject = getUpToDateLiveObject(live) ?? null;
   const existingLength = findExistingPathPrefix(lackingObject, path, kind.type).length;
   const index = path.findIndex(
     (element, at) =>

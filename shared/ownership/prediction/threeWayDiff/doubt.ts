@@ -34,9 +34,7 @@ function computeDoubt(snapshot: Snapshot, row: DiffRow): boolean {
   const { kind } = snapshot;
   const { path, mine, theirs } = row;
   if (isLeftToLaterCopy(snapshot, row) || predictObjectAfterApply(snapshot) === undefined) return true;
-  const invalidFields = getInvalidFields(snapshot);
-  const isInvalid = (_: unknown, index: number): boolean => has(invalidFields, path.slice(0, index + 1));
-  if (!isEmpty(invalidFields) && (path.some(isInvalid) || hasAtOrBelow(invalidFields, path))) return true;
+  if (touchesInvalidField(snapshot, row)) return true;
   // Without a schema, it is not known how lists merge, or whether status is a subresource.
   if (kind.schemaSource === "deduced" && ([mine, theirs].some(isList) || isAtOrBelow(path, fieldPath("status"))))
     return true;
@@ -48,6 +46,13 @@ export function isLeftToLaterCopy(snapshot: Snapshot, row: DiffRow): boolean {
   const laterCopy = snapshot.duplicates?.after;
   if (laterCopy === undefined) return false;
   return row.written === undefined || readRowValue(snapshot, mergeStringDataIntoData(laterCopy), row) !== undefined;
+}
+
+/** Whether the row is at, above or below a field that the server refuses or drops. */
+export function touchesInvalidField(snapshot: Snapshot, { path }: DiffRow): boolean {
+  const invalidFields = getInvalidFields(snapshot);
+  const isInvalid = (_: unknown, index: number): boolean => has(invalidFields, path.slice(0, index + 1));
+  return !isEmpty(invalidFields) && (path.some(isInvalid) || hasAtOrBelow(invalidFields, path));
 }
 
 /** The fields that the server refuses or drops, and those that a misspelled name was meant to set. */

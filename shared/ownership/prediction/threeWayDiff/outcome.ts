@@ -17,6 +17,7 @@ import { findMergeKeys } from "../history/threeWayMerge.ts";
 import { listOtherHolders } from "../otherHolders.ts";
 import { isAddedByDeployer } from "../sentObject.ts";
 import { isRowInDoubt } from "./doubt.ts";
+import { mayBeLostByLastPatch } from "./lostByPatch.ts";
 import type { DiffRow } from "./rows.ts";
 import { readRowValue } from "./rows.ts";
 import { getStoredManifest, isSameStoredValue } from "./storedForm.ts";
@@ -94,6 +95,10 @@ function judgeChange(snapshot: Snapshot, row: DiffRow): RowOutcome {
     // The server may have filled it in, as it does a node port.
     if (compareLiveValueWithDefault(snapshot, path) !== "other") return "unattributed";
   }
+  // "Undone" needs another write, and a live value that is still the last applied one shows none.
+  if (isSameStoredValue(snapshot, path, storedBase, theirs))
+    return written !== undefined && row.isUnmet && result === undefined ? "not-arriving" : "arrives";
+  if (mayBeLostByLastPatch(snapshot, row)) return "unattributed";
   const isUndone =
     isSameStoredValue(snapshot, path, mine, storedBase) ||
     hasChangeBy("them", snapshot, path, { base: storedBase, file: result, live: theirs });

@@ -6,10 +6,13 @@
 import type { DryRunOutcome, DryRunRefusal } from "../../../apply/dryRunOutcome.ts";
 import { withoutLastApplied } from "../../../apply/lastApplied.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
+import type { Value } from "../../../fieldpath/value.ts";
+import { withDefaults } from "../../model/defaults.ts";
 import { isPatchedFromUnreadRelease } from "../../model/releaseState.ts";
 import { chartDigestInputName, kubePatchInputName } from "../../model/renderFacts.ts";
-import type { Snapshot } from "../../model/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../owners/deployers.ts";
+import { isMigratedByKubectl } from "../../prediction/kubectlMigration.ts";
 import { predict, predictWithoutDeployerSteps } from "../../prediction/predict.ts";
 import { findDeployerVersionCaveat, findPendingCrdCaveat, getFinalApplyOutcome } from "../outcome.ts";
 
@@ -26,6 +29,8 @@ export function findDoubtAboutAnswer(snapshot: Snapshot, outcome: DryRunOutcome)
   // Flux starts with the same dry run, and stops if that is refused.
   if (!(isRefused && policy?.managerAdoption?.followsDryRun) && dependsOnAdoption(snapshot))
     return `${policy?.tool} first takes over the fields of other managers`;
+  if (!isRefused && isMigratedByKubectl(snapshot) && dependsOnDeployerSteps(snapshot))
+    return "kubectl then removes fields of its client-side apply, in a second request";
   return isRefused ? (findDoubtAboutRefusal(snapshot, outcome) ?? findGuessInRequest(snapshot, outcome)) : undefined;
 }
 
@@ -38,11 +43,17 @@ export function isRefusalPredicted(snapshot: Snapshot, { code, origin }: DryRunR
 
 function dependsOnAdoption(snapshot: Snapshot): boolean {
   const { live } = snapshot;
-  if (live.state !== "live" || !live.live.managedFields.some((entry) => isEntryAdoptedByApplier(snapshot, entry)))
-    return false;
-  const adopted = predict(snapshot).result;
+  const adopts =
+    live.state === "live" && live.live.managedFields.some((entry) => isEntryAdoptedByApplier(snapshot, entry));
+  return adopts && dependsOnDeployerSteps(snapshot);
+}
+
+function dependsOnDeployerSteps(snapshot: Snapshot): boolean {
+  const whole = predict(snapshot).result;
   const alone = predictWithoutDeployerSteps(snapshot).result;
-  return !adopted || !alone || !equalValues(withoutLastApplied(adopted.object), withoutLastApplied(alone.object));
+  const toStored = (object: Value): Value =>
+    withoutLastApplied(withDefaults(snapshot, [], object, getUpToDateLiveObject(snapshot.live)).value);
+  return !whole || !alone || !equalValues(toStored(whole.object), toStored(alone.object));
 }
 
 function findDoubtAboutRefusal(snapshot: Snapshot, { code, origin, message }: DryRunRefusal): string | undefined {
