@@ -22,7 +22,7 @@ export interface ManifestDocument {
   /**
    * How the document is classified. Only `objects` is compared with the cluster. The rest are skipped: `template`
    * (Helm's `{{ }}`), `encrypted` (SOPS), `empty`, `other` (not a Kubernetes object), `broken` (does not parse; see
-   * `problems`) and `tooLarge` (over 3 MiB).
+   * `problems`) and `tooLarge` (see `isDocumentTooLarge`).
    */
   readonly kind: "objects" | "template" | "encrypted" | "empty" | "other" | "broken" | "tooLarge";
   readonly problems: readonly ManifestProblem[];

@@ -5,6 +5,7 @@
 
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { mebibyte } from "../inputLimits.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { deducedType } from "../schema/deduced.ts";
 import type { OverriddenDuplicateKey } from "../yaml/evaluate.ts";
@@ -17,18 +18,22 @@ import { endOfLine, startOfLine } from "./lineIndex.ts";
 import { findFieldLocations } from "./locate.ts";
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, ManifestProblem, Range } from "./model.ts";
 
-/** Longer YAML documents are not parsed, because that would block the editor. */
-export const maxDocumentLength: number = 3 * 1024 * 1024;
+/** Longer YAML documents are not parsed, because that would block the editor. The API server takes no larger request. */
+export const maxDocumentLength: number = 3 * mebibyte;
+/** kubectl sends each item of a List by itself. */
+const maxListLength = 32 * mebibyte;
+
+/** Whether a document is too long to be parsed. */
+export function isDocumentTooLarge(text: string): boolean {
+  return text.length > maxDocumentLength && (text.length > maxListLength || !/^items:|"items" ?: ?\[/m.test(text));
+}
+
+export const tooLargeReason = "larger than 3 MiB for an object, or 32 MiB for a List";
 
 /** Parses one of the documents that `splitDocuments` returns. */
 export function parseDocument(text: string): ManifestDocument {
   if (isLockedByGitCrypt(text)) return createObjectlessDocument(text, "encrypted");
-  if (text.length > maxDocumentLength) {
-    const message = "documents over 3 MiB are not checked";
-    return createObjectlessDocument(text, "tooLarge", [
-      createProblem("too-large", message, getTrimmedLineRange(text, 0), "warning"),
-    ]);
-  }
+  if (isDocumentTooLarge(text)) return createOversizedDocument(text);
   const parseResult = parseDocumentTrees(text);
   const errorLineStart = parseResult.error === undefined ? text.length : startOfLine(text, parseResult.error.start);
   if (parseResult.hasTemplateSyntax || hasTemplateLine(text.slice(errorLineStart)))
@@ -43,6 +48,7 @@ export function parseDocument(text: string): ManifestDocument {
   if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops"))))
     return createObjectlessDocument(text, "encrypted");
   const objects = roots.flatMap(({ node, value }) => listObjects(text, node, value));
+  if (objects.some(({ range }) => range.end - range.start > maxDocumentLength)) return createOversizedDocument(text);
   const [missingIdentityField] = roots.flatMap(({ value }) => listMissingIdentityFields(value));
   const defects = {
     ...(missingIdentityField && { lacks: missingIdentityField }),
@@ -71,6 +77,11 @@ function isObjectList(value: Value): boolean {
     stringAt(value, "kind")?.endsWith("List") === true &&
     isList(valueAt(value, "items"))
   );
+}
+
+function createOversizedDocument(text: string): ManifestDocument {
+  const problem = createProblem("too-large", `Not checked: ${tooLargeReason}`, getTrimmedLineRange(text, 0), "warning");
+  return createObjectlessDocument(text, "tooLarge", [problem]);
 }
 
 function createObjectlessDocument(

@@ -123,6 +123,8 @@ export interface ConsequenceGroup {
 /** What the next apply does once the steps are carried out. */
 export interface VerdictAfterEdits {
   readonly outcome: "succeeds" | "losesData" | "fails" | "notChecked";
+  /** Set if an apply that succeeds undoes a change, overwrites a value or leaves out an edit. */
+  readonly isHarmful?: true;
   /** A sentence without a final period. */
   readonly text: string;
 }

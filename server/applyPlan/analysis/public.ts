@@ -20,3 +20,4 @@ export type { FileAnalyzer } from "./analysis.ts";
 export { listFixesInRange } from "./fileFixes.ts";
 export { listObjectsOfFile } from "./fileObjects.ts";
 export { locateDocumentFindings } from "./locations.ts";
+export { isScaler, toScaler } from "./scalers.ts";

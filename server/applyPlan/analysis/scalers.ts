@@ -24,7 +24,7 @@ const zeroTestsByKind: ReadonlyMap<string, (spec: Value | undefined) => boolean>
   ["HTTPScaledObject", (spec) => (valueAt(spec, "replicas", "min") ?? 0) === 0],
 ]);
 
-function isScaler({ kind }: ObjectKey): boolean {
+export function isScaler({ kind }: Pick<ObjectKey, "kind">): boolean {
   return zeroTestsByKind.has(kind);
 }
 
@@ -32,16 +32,21 @@ export function listScalers(files: readonly OpenFile[], documentCache: DocumentC
   return files
     .filter((file) => documentCache.listObjects(file).some((part) => part.some(({ key }) => isScaler(key))))
     .flatMap((file) =>
-      documentCache.findManifests(file, isScaler).map(({ key, value }) => ({
-        name: `${key.kind} ${key.name}`,
-        mayScaleToZero: zeroTestsByKind.get(key.kind)?.(valueAt(value, "spec")) === true,
-        workload: {
-          kind: stringAt(value, "spec", "scaleTargetRef", "kind") ?? "Deployment",
-          name: stringAt(value, "spec", "scaleTargetRef", "name") ?? "",
-          namespace: key.namespace ?? file.target.namespace,
-        },
-      })),
+      documentCache.findManifests(file, isScaler).map(({ value }) => toScaler(value, file.target.namespace)),
     );
+}
+
+export function toScaler(object: Value, defaultNamespace?: string): Scaler {
+  const kind = stringAt(object, "kind") ?? "";
+  return {
+    name: `${kind} ${stringAt(object, "metadata", "name")}`,
+    mayScaleToZero: zeroTestsByKind.get(kind)?.(valueAt(object, "spec")) === true,
+    workload: {
+      kind: stringAt(object, "spec", "scaleTargetRef", "kind") ?? "Deployment",
+      name: stringAt(object, "spec", "scaleTargetRef", "name") ?? "",
+      namespace: stringAt(object, "metadata", "namespace") || defaultNamespace,
+    },
+  };
 }
 
 export function findScalerNames(

@@ -67,6 +67,7 @@ export {
   getUnitName,
   groupUnitsByVerdict,
   listFailures,
+  listHarms,
   listPatchWarnings,
   listVerdictLines,
   needsApplierChoice,

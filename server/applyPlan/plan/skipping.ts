@@ -7,6 +7,7 @@ import { fetchLfsAdvice, isLfsPointer } from "../../../shared/manifest/gitLfs.ts
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { type ManifestDocument, type Range, shiftRange } from "../../../shared/manifest/model.ts";
+import { tooLargeReason } from "../../../shared/manifest/parseDocument.ts";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
@@ -72,6 +73,7 @@ export function listSkippedDocuments(
         broken: isBroken,
         cause: gapCauseByDocumentKind[kind],
         ...(kind === "encrypted" && { kinds: /^kind: *["']?(\w+)["']?\r?$/m.exec(yamlDocument.text)?.slice(1) ?? [] }),
+        ...(kind === "tooLarge" && { nextStep: "Split it into smaller documents" }),
         ...(kind === "other" && { isNoObject: true }),
       },
     ];
@@ -179,7 +181,7 @@ function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, y
     case "encrypted":
       return `encrypted with ${isLockedByGitCrypt(yamlDocument.text) ? "git-crypt" : "SOPS"}`;
     case "tooLarge":
-      return "larger than 3 MiB";
+      return tooLargeReason;
     case "broken": {
       const [firstProblem] = problems;
       if (firstProblem === undefined) return "does not parse";

@@ -234,3 +234,14 @@ export function getPlaceName({ live }: PlannedObject): string | undefined {
   if (live === undefined || !("source" in live)) return undefined;
   return live.source.from === "file" ? live.source.file : live.source.context;
 }
+
+/** What a successful apply takes from others or from the user. Each phrase follows "will". */
+export function listHarms({
+  harms: { undoes, overwrites, "not-arriving": notArriving },
+}: ApplyVerdict): readonly string[] {
+  return [
+    undoes > 0 ? `undo ${formatCount(undoes, "change")} made in the cluster` : "",
+    overwrites > 0 ? `overwrite ${formatCount(overwrites, "value")} of others` : "",
+    notArriving > 0 ? `leave out ${notArriving} of your edits` : "",
+  ].filter(Boolean);
+}

@@ -9,7 +9,7 @@ import { listFixEdits, listFixesInRange, listSafeFixes, mergeFixes } from "../an
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
-import { listEditedTexts, withFileText } from "../edits/change.ts";
+import { listEditedTexts, noChange, withFileText } from "../edits/change.ts";
 import { listControllerFixes } from "../edits/goals/settle.ts";
 import type { Approval } from "../edits/judge/approve.ts";
 import { noEdits } from "../edits/judge/approve.ts";
@@ -29,6 +29,7 @@ import type { QueryContext } from "./context.ts";
 import { listFixedIds } from "./fixes.ts";
 import { planKeepLiveRewrite } from "./keepLive.ts";
 import { planUnitRemoval } from "./review/unitRemoval.ts";
+import { judgeApply } from "./review/verdict.ts";
 
 /** The safe fixes of a rendered unit, and the findings that the edits of each file resolve. */
 interface SafeFixes {
@@ -38,6 +39,22 @@ interface SafeFixes {
 
 /** Computes the edits of one `kind` for a unit's source files. `scope.file` is a plain manifest or a rendered text. */
 export async function planRewrite(
+  scope: FixScope,
+  kind: RewriteKind,
+  fileAt: PlanContext["fileAt"],
+  commandFolder: string | undefined,
+): Promise<Rewrite> {
+  const { file, build } = scope;
+  const rewrite = await planEdits(scope, kind, fileAt, commandFolder);
+  const { files, unowned } = rewrite;
+  const verdict =
+    unowned !== undefined || files.length === 0
+      ? unowned?.verdict
+      : await judgeApply(scope, { siblings: [], name: build?.name }, { ...noChange, files }, []);
+  return { ...rewrite, verdict, file: build === undefined ? getPlanFileName(file) : undefined };
+}
+
+async function planEdits(
   scope: FixScope,
   kind: RewriteKind,
   fileAt: PlanContext["fileAt"],

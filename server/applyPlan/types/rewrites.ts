@@ -2,6 +2,7 @@
 
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import type { VerdictAfterEdits } from "../../../shared/protocol/review.ts";
 import type { Approved } from "./change.ts";
 import type { UnitRemoval } from "./review.ts";
 
@@ -33,6 +34,9 @@ export interface KeepLiveOutcome {
 export interface Rewrite {
   readonly files: Approved;
   readonly resolved?: readonly Finding[];
+  /** What the apply does after the edits, by a simulation. `file` is set for a plain manifest, whose verdict names no unit. */
+  readonly verdict?: VerdictAfterEdits | undefined;
+  readonly file?: string | undefined;
   /** Remarks on the safe fixes of a file, such as why they are left out. */
   readonly notes?: readonly { readonly file: string; readonly text: string }[];
   /** The result of a `KeepLiveRewrite`. `matchedPaths` are the entries of `keepLivePaths` that matched a field. */

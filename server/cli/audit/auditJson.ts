@@ -26,6 +26,7 @@ export function toAuditJson(audit: Audit, options: ClusterFlags): object {
       ...toJsonWrite(edit),
       fields: [...new Set(edit.fields.map(({ path }) => path))],
       fieldCount: edit.fieldCount,
+      scaledToZero: edit.isScaleToZero,
       command: composeBlameCommand(edit.object, options),
     })),
     twoDeployers: audit.sharedDeployments.map(({ object, deployers }) => ({

@@ -80,9 +80,15 @@ function alignColumns(rows: readonly (readonly string[])[]): readonly string[] {
 
 function describeHandEdits({ handEdits, scope }: Audit, context: TextContext): readonly Section[] {
   return describeList(`Edited by hand${describeSince(scope)}, newest first`, handEdits, context, (edit) => [
-    `${formatObject(edit.object)}: ${describeEditedFields(edit)}, by ${formatManager(edit.manager)} (${formatWriteTime(edit.time, context.now)})`,
+    `${formatObject(edit.object)}: ${describeHandEdit(edit)} (${formatWriteTime(edit.time, context.now)})`,
     composeBlameCommand(edit.object, context.options),
   ]);
+}
+
+function describeHandEdit(edit: HandEdit): string {
+  return edit.isScaleToZero
+    ? "scaled to zero, by an unknown writer"
+    : `${describeEditedFields(edit)}, by ${formatManager(edit.manager)}`;
 }
 
 function describeEditedFields({ fields, fieldCount }: HandEdit): string {

@@ -1,4 +1,5 @@
 /** Reduces objects to counts and findings as their pages arrive, so that no object is kept. */
+
 import { decodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import { compareUtf8Strings } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -23,11 +24,15 @@ import {
   findHandEdits,
   findSharedDeployments,
 } from "./objectFindings.ts";
+import { mayBeScaledToZero } from "./scalesToZero.ts";
 import { formatObjectName } from "./words.ts";
 
 export interface AuditCollector {
   /** Adds one page of listed objects to the audit. Returns a failure once the audit has reached `maxRecords`. */
   addPage(kind: ServedKind, objects: readonly Value[]): MetadataListFailure | undefined;
+  addHandEdit(edit: HandEdit): void;
+  /** Lists the workloads whose `replicas` have changed and have no owner. */
+  listPossibleScalesToZero(): readonly AuditedObject[];
   countObjects(): number;
   /** Lists a gap for each kind that has objects whose managedFields could not be decoded. */
   listGaps(): readonly AuditGap[];
@@ -53,6 +58,7 @@ export function createAuditCollector(
   const handEdits: HandEdit[] = [];
   const sharedDeployments: SharedDeployment[] = [];
   const goneVersions: GoneVersion[] = [];
+  const possibleScalesToZero: AuditedObject[] = [];
   const unreadableByKind = new Map<ServedKind, { readonly example: string; readonly count: number }>();
   let objectCount = 0;
   let untrackedCount = 0;
@@ -82,6 +88,7 @@ export function createAuditCollector(
     const subject = { object, live, entries };
     managers.addObject(kind.kind, entries);
     for (const edit of findHandEdits(subject)) addHandEdit(edit);
+    if (mayBeScaledToZero(subject)) possibleScalesToZero.push(object);
     sharedDeployments.push(...findSharedDeployments(subject, names));
     for (const goneVersion of findGoneVersions(object, managedFields, apis)) goneVersions.push(goneVersion);
   }
@@ -89,7 +96,8 @@ export function createAuditCollector(
   return {
     addPage(kind, objects) {
       for (const object of objects) {
-        if (managers.countManagers() + editedFieldCount + sharedDeployments.length + goneVersions.length >= maxRecords)
+        const findingCount = sharedDeployments.length + goneVersions.length + possibleScalesToZero.length;
+        if (managers.countManagers() + editedFieldCount + findingCount >= maxRecords)
           return {
             cause: "too-large",
             message: `the audit has reached ${maxRecords} managers, edited fields and other findings`,
@@ -98,6 +106,8 @@ export function createAuditCollector(
       }
       return undefined;
     },
+    addHandEdit,
+    listPossibleScalesToZero: () => possibleScalesToZero,
     countObjects: () => objectCount,
     listGaps: () =>
       [...unreadableByKind].map(([kind, { example, count }]) => ({

@@ -33,6 +33,8 @@ export interface HandEdit extends ManagerWrite {
   /** The fields that the manager still owns, limited to the first `maxFieldsPerEdit`. `fieldCount` is the total. */
   readonly fields: readonly EditedField[];
   readonly fieldCount: number;
+  /** Set for a scale to zero. Its writer is not recorded, so `manager` is empty. */
+  readonly isScaleToZero?: true;
 }
 
 export interface EditedField {

@@ -3,6 +3,7 @@
  *
  * Invariant: if listing a kind did not complete, that kind is reported as a gap (not checked).
  */
+
 import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
 import { createSemaphore } from "../../io/async/public.ts";
 import type { Cluster, ClusterSurvey, ClusterTarget, MetadataPageHandler, ServedKind } from "../../io/cluster/ports.ts";
@@ -11,6 +12,7 @@ import { createProgressLine } from "../terminal/progress.ts";
 import { type AuditCollector, createAuditCollector } from "./collector.ts";
 import type { Audit, AuditGap, AuditScope } from "./model.ts";
 import type { AuditOptions } from "./options.ts";
+import { findScalesToZero } from "./scalesToZero.ts";
 import { type AuditProblem, isGapAccepted, selectKinds } from "./selectKinds.ts";
 
 /**
@@ -62,7 +64,10 @@ export async function runAudit(
   )
     return { problem: `context ${scope.context} has no namespace "${namespace}"`, exitCode: exitCodes.usage };
 
-  const gaps = [...listGaps, ...selection.gaps, ...collector.listGaps()];
+  const scales = await findScalesToZero(cluster, target, apis, collector.listPossibleScalesToZero(), neverAborted);
+  for (const edit of scales.edits) collector.addHandEdit(edit);
+
+  const gaps = [...listGaps, ...scales.gaps, ...selection.gaps, ...collector.listGaps()];
   // If no kind could be listed, ignore `--out-of-scope`: an audit that checked nothing must not pass.
   const isAccepted = (gap: AuditGap): boolean =>
     listedKinds.length > 0 && options.outOfScope.some((name) => isGapAccepted(gap, name));

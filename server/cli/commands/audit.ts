@@ -24,7 +24,7 @@ export const auditCommand: CliCommand<AuditOptions> = {
     "List the managers, to classify them in .field-ownership.yaml": "-A -o roles",
   },
   notes: [
-    "Without types, every kind that can be written is listed, except Events. Only metadata is read.",
+    "Without types, every kind that can be written is listed, except Events. Only metadata is read,\nand the spec of workloads that may be scaled to zero.",
     "Exit codes: 0 done, 1 --fail-on is met, 2 bad usage, 3 something was not checked.",
   ].join("\n"),
   ...auditFlags,

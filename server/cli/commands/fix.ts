@@ -19,6 +19,9 @@ import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
 import { maskingFlags } from "../flags/maskingFlags.ts";
 import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
+import { chooseLayout } from "../plan/layout.ts";
+import { formatVerdict } from "../plan/verdict.ts";
+import { composeResolveCommand, describeResolveStep } from "../resolve/resolveStep.ts";
 import { printLine, shouldUseColor } from "../terminal/printable.ts";
 
 interface FixOptions extends CheckOptions {
@@ -28,6 +31,7 @@ interface FixOptions extends CheckOptions {
    */
   readonly keepLivePaths: readonly string[] | undefined;
   readonly writesFiles: boolean;
+  readonly resolveCommand: string | undefined;
 }
 
 const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags, colorFlags, maskingFlags);
@@ -68,7 +72,8 @@ export const fixCommand: CliCommand<FixOptions> = {
     if (removesUnownedFields && keepLiveValues.length > 0)
       throw new UsageError("use --unowned or --keep-live: one removes what the other adds");
     const keepLivePaths = keepLiveValues.length === 0 ? undefined : keepLiveValues.filter((text) => text !== "");
-    return { ...defaultCheckOptions, ...options, writesFiles, removesUnownedFields, keepLivePaths };
+    const resolveCommand = composeResolveCommand(parsedFlags);
+    return { ...defaultCheckOptions, ...options, writesFiles, removesUnownedFields, keepLivePaths, resolveCommand };
   },
   run: runFix,
 };
@@ -125,10 +130,54 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
     exitCode === exitCodes.clean && writeFailures.length === 0
       ? describeCommandsToRunFirst(removals, options.writesFiles)
       : [];
-  for (const line of [...notes, ...overlapNotes, ...writeFailures, summary, ...commandNotes])
-    printLine(environment.stderr, line);
+  for (const line of [...notes, ...overlapNotes, ...writeFailures, summary]) printLine(environment.stderr, line);
+  if (exitCode === exitCodes.clean && writeFailures.length === 0) {
+    const hasSteps =
+      commandNotes.length > 0 || removals.some(({ preview }) => preview?.commands.length || preview?.options.length);
+    // The files on disk are then the whole result, so `check` itself can judge them.
+    if (!hasSteps && (options.writesFiles || files.length === 0))
+      await printVerdictOfCheck(files.length === 0 ? planRun : undefined, options, environment);
+    else
+      for (const line of describeSimulatedVerdicts(
+        planRun,
+        allRewrites.filter((rewrite) => !postponed.includes(rewrite)),
+        options.resolveCommand,
+      ))
+        printLine(environment.stderr, line);
+  }
+  for (const line of commandNotes) printLine(environment.stderr, line);
   if (writeFailures.length > 0) return exitCodes.unwritten;
   return exitCode === exitCodes.clean && refusedCount > 0 ? exitCodes.findings : exitCode;
+}
+
+/** `unchangedRun` is the run that `fix` started with, if it has changed no file. */
+async function printVerdictOfCheck(
+  unchangedRun: PlanRun | undefined,
+  options: FixOptions,
+  environment: CliEnvironment,
+): Promise<void> {
+  const run =
+    unchangedRun ?? (await planInputs(options, { ...environment, stderr: () => undefined }, { isForReport: true }));
+  if (run === undefined) return;
+  for (const line of formatVerdict(run, options.resolveCommand, chooseLayout(options, environment)))
+    environment.stderr(`${line}\n`);
+}
+
+/** The verdicts of the units after edits that are not written yet, or after steps that the user has still to take. */
+function describeSimulatedVerdicts(
+  { getFileName }: PlanRun,
+  rewrites: readonly Rewrite[],
+  resolveCommand: string | undefined,
+): readonly string[] {
+  const judged = rewrites.flatMap(({ verdict, file }) => (verdict === undefined ? [] : { verdict, file }));
+  const hasChoice = rewrites.some(({ unowned }) =>
+    unowned?.disputes.some(({ finding }) => finding.dispute.chosen === undefined),
+  );
+  const isOpen = judged.some(({ verdict }) => verdict.isHarmful || (hasChoice && verdict.outcome === "fails"));
+  return [
+    ...judged.map(({ verdict, file }) => (file === undefined ? verdict.text : `${getFileName(file)}: ${verdict.text}`)),
+    ...(isOpen ? [describeResolveStep(resolveCommand)] : []),
+  ];
 }
 
 function toPlanRequest({ keepLivePaths, removesUnownedFields }: FixOptions, commandFolder: string): PlanRequest {

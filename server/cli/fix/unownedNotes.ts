@@ -61,7 +61,7 @@ export function describeCommandsToRunFirst(units: readonly Removal[], isWritten:
   );
 }
 
-/** Names each unit's unknown appliers and resolved conflicts, and says whether its apply will succeed. */
+/** Names each unit's unknown appliers and resolved conflicts. */
 export function describeUnitOutcomes({ getFileName }: PlanRun, units: readonly Removal[]): readonly string[] {
   return units.flatMap(({ disputes, unknownAppliers, keptAssignments = [], verdict, file }) => {
     if (verdict === undefined) return [];
@@ -70,19 +70,13 @@ export function describeUnitOutcomes({ getFileName }: PlanRun, units: readonly R
       const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen && intent !== "leave");
       return resolution === undefined ? [] : `${formatObjectKey(object)}: ${composeResolutionTitle(resolution)}`;
     });
-    const hasChoice = disputes.some(({ finding }) => finding.dispute.chosen === undefined);
-    const advice =
-      verdict.outcome === "fails" && hasChoice ? ". To choose for each, use kubectl ownership resolve" : "";
     const keptNotes = keptAssignments.map(
       ({ object, names }) =>
         `kept ${formatList([...new Set(names)], 6)} of ${object}, which the server may have assigned`,
     );
-    return [
-      ...unknownAppliers.map(describeUnknownApplier),
-      ...keptNotes,
-      ...resolutionNotes,
-      verdict.text + advice,
-    ].map((line) => (file === undefined ? line : `${getFileName(file)}: ${line}`));
+    return [...unknownAppliers.map(describeUnknownApplier), ...keptNotes, ...resolutionNotes].map((line) =>
+      file === undefined ? line : `${getFileName(file)}: ${line}`,
+    );
   });
 }
 

@@ -1,9 +1,9 @@
 /**
- * Reads the inputs of `-f`, `--live` and `--crds` as kubectl does: folders in name order, UTF-8 with or without a BOM.
+ * Reads the inputs of `-f`, `--live` and `--crds` as kubectl does: folders in name order, decoded by `decodeText`.
  * An explicit path may be a pipe, such as `<(…)`; files found in a folder must be regular files.
  */
 
-import { constants, openSync, readSync } from "node:fs";
+import { constants, lstatSync, openSync, readSync } from "node:fs";
 import { Socket } from "node:net";
 import path from "node:path";
 import { maxFileBytes, mebibyte } from "../../../shared/inputLimits.ts";
@@ -64,6 +64,8 @@ export interface InputReadOptions {
    * makes a folder's listing include Jsonnet files.
    */
   readonly onVendorFolder?: (name: string) => void;
+  /** Set if kubectl gets these paths. It reads a link to a folder as a file, unless the path ends in a slash. */
+  readonly refusesLinkedFolders?: boolean;
   /** Set for the flags that also take an `https://` address. */
   readonly readAddress?: (url: string) => Promise<InputFileText | UnreadableInput>;
   readonly stdin: () => Promise<Uint8Array>;
@@ -156,13 +158,13 @@ async function readInput(
   const { name, path: file, isNamed = false } = inputLocation;
   try {
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
-    const text = decodeText(bytes, { fatal: true });
+    const text = decodeText(bytes);
     // Empty stdin usually means that the upstream command failed, so it must not pass the check.
     if (file === undefined && text.trim() === "")
       return { name, reason: "it is empty; did the previous command fail?" };
     // UTF-16 without a BOM decodes as UTF-8 full of NUL characters, which is not YAML.
     return text.includes("\0") && !isLockedByGitCrypt(text)
-      ? { name, reason: notUtf8Message }
+      ? { name, reason: "not UTF-8 text" }
       : { ...inputLocation, text };
   } catch (error) {
     return { name, reason: describeReadError(error) };
@@ -192,13 +194,15 @@ function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
 
 async function listInputFiles(
   name: string,
-  { cwd, recursive, includesJsonLines, knownFiles, onVendorFolder }: InputReadOptions,
+  { cwd, recursive, includesJsonLines, knownFiles, onVendorFolder, refusesLinkedFolders }: InputReadOptions,
   onSkippedFolder: (name: string) => void,
 ): Promise<readonly ListedInput[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const absolutePath = path.resolve(cwd, name);
   try {
     if (!(await statPath(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
+    if (refusesLinkedFolders && !/[\\/]\.?$|^\.$/.test(name) && lstatSync(absolutePath).isSymbolicLink())
+      return [{ name, reason: `kubectl refuses a link to a folder ("is a directory"). Add a slash: ${name}/` }];
     const files: ListedFile[] = [];
     const folders = [{ name, path: absolutePath }];
     // Like kubectl, does not follow symlinks to folders.
@@ -229,7 +233,6 @@ async function listInputFiles(
 }
 
 export const noSuchFileMessage = "no such file or folder";
-const notUtf8Message = "not UTF-8 text";
 const messagesByErrorCode: Readonly<Record<string, string>> = {
   ENOENT: noSuchFileMessage,
   ENOTFILE: "not a regular file",
@@ -237,7 +240,6 @@ const messagesByErrorCode: Readonly<Record<string, string>> = {
   EPERM: "permission denied",
   EFBIG: `larger than ${maxMegabytes} MB`,
   ETIMEDOUT: "the disk does not answer",
-  ERR_ENCODING_INVALID_ENCODED_DATA: notUtf8Message,
 };
 
 function describeReadError(error: unknown): string {

@@ -36,7 +36,7 @@ export async function readCheckInputs(options: CheckOptions, environment: CliEnv
 
 /** `kubectl apply -f` sends each file as it is, whichever overlay or deployer also uses it, and skips none. */
 async function readAppliedFiles(names: readonly string[], readOptions: InputReadOptions): Promise<CheckInputs> {
-  const { inputs, ...failures } = await readInputs(names, readOptions);
+  const { inputs, ...failures } = await readInputs(names, { ...readOptions, refusesLinkedFolders: true });
   if (inputs.length === 0) return { inputs, ...failures };
   const files = inputs.map(({ name, path: file = name }) => file);
   return {

@@ -133,5 +133,5 @@ export {
 export { decodeReleaseSecret, decodeUpgradeSecrets, selectUpgradeSecrets } from "./releaseSecret.ts";
 export type { SavedLiveObject } from "./savedObjects.ts";
 export { withTemporaryFolder, writeFiles } from "./temporaryFolder.ts";
-export { decodeText, encodeLikeOriginal } from "./textEncoding.ts";
+export { decodeText, encodeLikeOriginal, hasInvalidBytes } from "./textEncoding.ts";
 export { readTextWithin, toComparableText, tryReadText } from "./textReads.ts";

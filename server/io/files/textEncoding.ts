@@ -1,23 +1,29 @@
 /** Text files are UTF-8, or UTF-16 with a byte order mark as Windows PowerShell writes them. kubectl reads both. */
 import { TextDecoder } from "node:util";
 import { gitCryptHeader } from "../../../shared/manifest/gitCrypt.ts";
-import { getOrCompute } from "../../../shared/util/collections.ts";
 
 type Encoding = "utf-8" | "utf-16le" | "utf-16be";
 
 /** Creating a decoder costs more than decoding a manifest. */
-const decoders = new Map<string, TextDecoder>();
+const decoders = {
+  "utf-8": new TextDecoder("utf-8"),
+  "utf-16le": new TextDecoder("utf-16le"),
+  "utf-16be": new TextDecoder("utf-16be"),
+} as const;
 
 /**
- * The text without its byte order mark. With `fatal`, invalid bytes throw instead of becoming U+FFFD. Of a file that
- * git-crypt has locked, only the header is returned.
+ * The text without its byte order mark. Invalid bytes become U+FFFD, as in kubectl. Of a file that git-crypt has
+ * locked, only the header is returned.
  */
-export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolean } = {}): string {
+export function decodeText(bytes: Uint8Array): string {
   if (bytes[0] === 0 && Buffer.from(bytes.subarray(0, gitCryptHeader.length)).toString("latin1") === gitCryptHeader)
     return gitCryptHeader;
-  const encoding = detectEncoding(bytes);
-  const fatal = options.fatal === true;
-  return getOrCompute(decoders, `${encoding} ${fatal}`, () => new TextDecoder(encoding, { fatal })).decode(bytes);
+  return decoders[detectEncoding(bytes)].decode(bytes);
+}
+
+/** Whether decoding has replaced bytes of a file, such as a Windows-1252 umlaut, so that `text` cannot restore it. */
+export function hasInvalidBytes(bytes: Uint8Array, text: string): boolean {
+  return text.includes("\ufffd") && !encodeLikeOriginal(bytes, text).equals(bytes);
 }
 
 /** Encodes an edited text with the encoding and byte order mark of the original file. */

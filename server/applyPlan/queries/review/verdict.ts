@@ -156,7 +156,7 @@ function simulateApply(
 ): SimulatedApply {
   const { file, context } = scope;
   const { analysis } = context;
-  const outcomesByKey = new Map<PlannedObject["object"], ObjectOutcome>();
+  const outcomesByKey = new Map<PlannedObject["object"], { outcome: ObjectOutcome; snapshot: Snapshot }>();
   const ofObjects = listObjectsOfFile(analysis, file).flatMap((object) => {
     const name = formatObjectKey(object.summary.key);
     if (analysis.getSnapshot(object) === undefined) {
@@ -169,15 +169,19 @@ function simulateApply(
     const commanded = withCommands(editedSnapshot, steps.commands.get(object.summary.id) ?? []) ?? editedSnapshot;
     const snapshot = withApplyOptions(commanded, steps.options);
     const outcome = summarizeOutcome(snapshot, true, true);
-    outcomesByKey.set(object.summary.key, outcome);
+    outcomesByKey.set(object.summary.key, { outcome, snapshot });
     return findObstaclesOfObject(name, snapshot, outcome);
   });
   const fragment = planScope(scope, outline);
   const objects = (fragment.objects ?? []).map((planned): PlannedObject => {
-    const outcome = outcomesByKey.get(planned.object);
-    return outcome === undefined
-      ? planned
-      : { ...outcome, object: planned.object, file: planned.file, range: planned.range, findings: [] };
+    const edited = outcomesByKey.get(planned.object);
+    if (edited === undefined) return planned;
+    const place = { object: planned.object, file: planned.file, range: planned.range };
+    // The findings that account for rows tell which harms the user has not silenced. The others are `Obstacles`.
+    const findings = checkSnapshot(edited.snapshot)
+      .filter(({ isAboutRows, severity }) => isAboutRows && severity !== "error")
+      .map((finding) => ({ ...finding, ...place, related: [] }));
+    return { ...edited.outcome, ...place, findings };
   });
   const plan = decidePlan(scope, [{ ...fragment, objects }, deletions]);
   const failures = (fragment.findings ?? []).filter(isUnitFailure).map(({ detail }) => detail);

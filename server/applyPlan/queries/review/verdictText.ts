@@ -9,7 +9,7 @@ import { formatCount, formatList } from "../../../../shared/util/text.ts";
 import { describeOptionStep, type OptionText } from "../../../checks/resolutions/public.ts";
 import { getVerdict } from "../../plan/applyVerdict.ts";
 import { isUnitFailure, listReasonsNotChecked, listSkippedInputs } from "../../plan/summary.ts";
-import { describeSummary, describeUnexpectedVerdict } from "../../plan/verdicts.ts";
+import { describeSummary, describeUnexpectedVerdict, listHarms } from "../../plan/verdicts.ts";
 import type { Change } from "../../types/change.ts";
 import type { Plan } from "../../types/plan.ts";
 
@@ -65,8 +65,11 @@ export function describePlan(subject: string, plan: Plan, options: readonly Opti
   const steps = options.length === 0 ? [] : [`you ${options.map(describeOptionStep).join(", and ")}`];
   const conditions = [...steps, ...(plan.successConditions ?? [])];
   const condition = conditions.length === 0 ? "" : ` if ${conditions.join(", and ")}`;
+  const harms = listHarms(summary);
+  const effects = [...harms, ...(deletedNames.length === 0 ? [] : [`delete ${formatList(deletedNames)}`])];
   return {
     outcome: "succeeds",
-    text: `${subject} will succeed${condition}${deletedNames.length === 0 ? "" : `, and delete ${formatList(deletedNames)}`}`,
+    ...(harms.length > 0 && { isHarmful: true }),
+    text: `${subject} will succeed${condition}${effects.length === 0 ? "" : `, and ${formatList(effects)}`}`,
   };
 }

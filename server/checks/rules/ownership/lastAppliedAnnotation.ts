@@ -9,9 +9,11 @@ import {
   findAnnotationSizeError,
   getServerSideOptionName,
 } from "../../../../shared/ownership/prediction/clientSideApply.ts";
+import { findOversizedData } from "../../../../shared/ownership/refusals/validation/dataSize.ts";
 import { toLastAppliedEffect } from "../advice/lastApplied.ts";
 import { buildKubectlPipeline } from "../advice/tool.ts";
 import type { Rule } from "../rule.ts";
+import { explainInvalidField } from "../validity/invalidField.ts";
 
 /**
  * Plain `kubectl apply` stores the whole file in an annotation of the object, to know next time what it sent. All
@@ -34,6 +36,12 @@ export const annotationTooLarge: Rule = {
     const isApplyMethodAssumed =
       live.state === "absent" && !isDeployerDeclared(applier) && applier.manager === kubectlManager;
     if (!(isClientSide || isApplyMethodAssumed) || findAnnotationSizeError(snapshot) === undefined) return;
+    // Server-side apply is no way out for such an object.
+    const oversized = findOversizedData(snapshot.object.value);
+    if (oversized !== undefined) {
+      if (isClientSide) report({ path: oversized.path, verdict: "fails", ...explainInvalidField(snapshot, oversized) });
+      return;
+    }
     report({
       path: fieldPath("kind"),
       verdict: "failsIf",

@@ -37,9 +37,9 @@ import { describeChangedKey, findChangedKey, findChangedKeys } from "./changedKe
  *
  * Custom kinds are checked against their CRD (`required`, `enum`, `minimum`, …), built-in kinds against what a real
  * server refused. That includes object and port names, label and data keys, Ingress hosts, port ranges, negative counts
- * and resources, `maxSurge` with `maxUnavailable`, and fields that exclude each other. Only what the apply would change
- * is checked, and only a dry run finds everything: CEL rules, admission webhooks, quotas and the rest of the
- * validation.
+ * and resources, `maxSurge` with `maxUnavailable`, fields that exclude each other, and more than 1 MiB of data in a
+ * ConfigMap or Secret. Only what the apply would change is checked, and only a dry run finds everything: CEL rules,
+ * admission webhooks, quotas and the rest of the validation.
  *
  * A value that clashes only with one that [admission](../limits.md#admission-webhooks) has set is a warning.
  *
@@ -218,6 +218,11 @@ export function explainInvalidField(
       const advice = object.kind === "Secret" ? "Encode it: plain text belongs in stringData" : "Encode it with base64";
       return { detail: `${fieldName} is not base64`, advice };
     }
+    case "tooLarge":
+      return {
+        detail: `its data has ${Math.ceil(problem.bytes / 1024)} KiB, and a ${object.kind} holds at most 1024 KiB`,
+        advice: `Split it into several ${object.kind}s`,
+      };
     case "selectsOthers": {
       const detail = `the selector requires the label ${problem.label}: ${value}, which the pod template doesn't have`;
       return { detail, advice: "Add the label to the pod template" };

@@ -12,6 +12,7 @@ import {
   findReadRefusal,
   findStats,
   getErrorCode,
+  hasInvalidBytes,
   isMissingPathError,
   isWithin,
   readRegularFile,
@@ -84,6 +85,15 @@ export async function createKustomizeInputReader(
     const text = unsavedText ?? decodeText(content);
     texts.set(file, text);
     refuseLockedFile(file, text);
+    // Unlike kubectl apply, kustomize refuses such bytes even in a comment.
+    if (isYaml && hasInvalidBytes(content, text)) {
+      const start = text.indexOf("\ufffd");
+      const location = { file, range: { start, end: start + 1 } };
+      throw new RenderError("broken", "this is not UTF-8 text", location, {
+        nextStep: "Save the file as UTF-8",
+        failure: {},
+      });
+    }
     const documents = isYaml ? parseInput(file, text) : [];
     for (const { value } of documents) totalValues += countExpandedYamlValues(value, maxExpandedValues - totalValues);
     if (totalValues >= maxExpandedValues) throwInputError("tooLarge", "with its aliases this file is too large", file);

@@ -171,7 +171,7 @@ function isCausedByManifest(snapshot: Snapshot, { path, problem }: InvalidField)
       !hasPlaceholderAtOrBelow(snapshot.object, problem.by, snapshot.kind.type)
     );
   return (
-    (["notAllowed", "invalidName", "noBase64"].includes(problem.kind) && isWritten(path)) ||
+    (["notAllowed", "invalidName", "noBase64", "tooLarge"].includes(problem.kind) && isWritten(path)) ||
     !isPartialManifest(snapshot)
   );
 }

@@ -40,6 +40,8 @@ export type FieldProblem =
   | { readonly kind: "invalidName"; readonly value: string; readonly format: string; readonly noun?: string }
   /** A byte field holds text that is not valid base64. */
   | { readonly kind: "noBase64" }
+  /** The values of a ConfigMap or Secret exceed 1 MiB together. */
+  | { readonly kind: "tooLarge"; readonly bytes: number }
   | { readonly kind: "selectsOthers"; readonly label: string; readonly value: Value };
 
 /** A value visited during validation, with its path, type and live counterpart. */

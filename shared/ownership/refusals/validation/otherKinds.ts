@@ -4,6 +4,7 @@ import { compareQuantities } from "../../../apply/quantity.ts";
 import { field } from "../../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../../fieldpath/value.ts";
+import { validateDataSize } from "./dataSize.ts";
 import { validateDataKeys } from "./keys.ts";
 import {
   createChildField,
@@ -286,8 +287,8 @@ export const otherKindValidators: ValidatorsByStruct = {
     requireAnyOf(["addresses", "notReadyAddresses"], "Required value: must specify `addresses` or `notReadyAddresses`"),
   ],
   "api.core.ServiceSpec": [validateServicePorts, requireUniqueNames("ports"), validateServiceType],
-  "api.core.ConfigMap": [validateDataKeys],
-  "api.core.Secret": [validateDataKeys, requireKeysOfSecretType],
+  "api.core.ConfigMap": [validateDataKeys, validateDataSize],
+  "api.core.Secret": [validateDataKeys, validateDataSize, requireKeysOfSecretType],
   "api.core.Namespace": [validatePodSecurityLabels],
   "api.core.ResourceQuotaSpec": [refuseNegativeQuantities("hard")],
   "api.core.LimitRangeSpec": [requireUniqueLimitRangeTypes],
