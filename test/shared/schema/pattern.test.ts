@@ -25,26 +25,23 @@ test.each<[string, string, boolean]>([
   ["a|", "z", true],
   ["^[-_]$", "_", true],
   ["^^a$$", "a", true],
-])("%s matches %j: %s", (pattern, text, answer) =>
-  expect([answer, undefined]).toContain(matchesGoRegexp(pattern, text)),
-);
-
-test("supports the patterns used in CRDs", () => {
-  for (const pattern of [quantity, duration, name, "^[^/]+$", "^https?://.*$", "^\\d+(?:%)?$"])
-    expect(matchesGoRegexp(pattern, "a")).toBeTypeOf("boolean");
-});
+  ["^[[:alpha:]]\\pL$", "aé", true],
+  ["^(?i)abort|warn$", "Abort", true],
+  ["^a{2$", "a{2", true],
+  ["^a$", "a\n", false],
+  ["^([a-z]{1,63}\\.){1,4}[a-z]{2,63}$", "shop.example.org", true],
+])("%s matches %j: %s", (pattern, text, answer) => expect(matchesGoRegexp(pattern, text)).toBe(answer));
 
 test.each([
   "(",
   "a)",
   "[",
-  "a{2",
   "(?=a)",
   "\\1",
-  "[[:alpha:]]",
   "*",
   "\\",
-  `${"(".repeat(60)}a${")".repeat(60)}`,
+  "(abcdefgh){1000}",
+  "(?i)[B-\\x{1e942}]",
   "(a{900}){900}",
   "a".repeat(9_000),
 ])("gives no result for %j", (pattern) => expect(matchesGoRegexp(pattern, "a")).toBeUndefined());
