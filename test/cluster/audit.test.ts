@@ -1,9 +1,11 @@
 /** `audit` of what kubectl really writes, as a user with the documented role. */
+
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { isBuiltInKind } from "../../shared/schema/bundled.ts";
 import { eventually } from "../support/eventually.ts";
+import { printOpenDefinition } from "../support/resolve.ts";
 import { type ProgramResult, runProgram } from "./runProgram.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -59,3 +61,29 @@ test("the documented role finds an edit by hand and two deployers, and lacks onl
 function isBuiltInGap({ apiVersion, kind = "" }: { readonly apiVersion: string; readonly kind?: string }): boolean {
   return isBuiltInKind({ apiVersion, kind });
 }
+
+test("a scale to zero is listed, unless an autoscaler may have made it", async () => {
+  await kubectl("create namespace scaled");
+  const run = async (line: string, input?: string) =>
+    (await cluster.kubectl([...line.split(" "), "-n", "scaled"], input)).stdout;
+  for (const name of ["stopped", "default", "idle"]) {
+    const manifest = JSON.parse(await run(`create deployment ${name} --image=web --dry-run=client -o json`));
+    const spec = { ...manifest.spec, replicas: undefined };
+    await run("apply --server-side --field-manager=ci -f -", JSON.stringify({ ...manifest, spec }));
+  }
+  await run("scale deployment stopped idle --replicas=0");
+  await run('patch deployment default --field-manager=ci -p {"spec":{"minReadySeconds":1}}');
+  await run("apply -f -", printOpenDefinition("http.keda.sh", "HTTPScaledObject"));
+  await run("wait --for=condition=Established crd/httpscaledobjects.http.keda.sh");
+  const scaler = { apiVersion: "http.keda.sh/v1", kind: "HTTPScaledObject", metadata: { name: "idle" } };
+  await run("apply -f -", JSON.stringify({ ...scaler, spec: { scaleTargetRef: { name: "idle" } } }));
+  const flags = ["--kubeconfig", cluster.kubeconfig, "-n", "scaled", "-o", "json", "--fail-on", "edited-by-hand"];
+  const { code, stdout } = await runProgram(process.execPath, [
+    path.join(root, "dist/cli.cjs"),
+    "audit",
+    "deployments",
+    ...flags,
+  ]);
+  expect(code).toBe(1);
+  expect(JSON.parse(stdout).editedByHand).toMatchObject([{ object: { name: "stopped" }, scaledToZero: true }]);
+});

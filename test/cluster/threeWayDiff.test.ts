@@ -2,10 +2,12 @@
  * Whatever anybody wrote, under whatever name: if the real apply undoes it, or an edit of the user's does not arrive, a
  * finding names that field. If nobody wrote and nothing is lost, no finding says so. Both must also hold without the
  * specific rules, so that a case which no rule foresees is still reported. No field has two findings, in `check` or in
- * the language server. The plan's rows are those of the real apply.
+ * the language server. The plan's rows and its "pods restart" are those of the real apply, and the printed plan
+ * has each error and warning.
  *
- * `PROPERTY_SEED` selects other histories, and `DIFF_CASES` sets their number.
+ * `PROPERTY_SEED` selects other histories, and `DIFF_CASES` sets their number. Half as many again have a `Twist`.
  */
+
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, expect, inject, test, vi } from "vitest";
@@ -16,10 +18,18 @@ import { sampleInShortRun } from "../support/shortRun.ts";
 import { randomFrom } from "../world/disturbances.ts";
 import { define } from "./play.ts";
 import { startServer, type TestServer } from "./server.ts";
-import { createUndeclaredDeployer, type Deployer, deployers } from "./threeWayDiff/deployers.ts";
+import { createNamedKubectl, createUndeclaredDeployer, type Deployer, deployers } from "./threeWayDiff/deployers.ts";
 import type { FindingSummary } from "./threeWayDiff/findings.ts";
 import { type History, type HistoryCase, playHistory } from "./threeWayDiff/history.ts";
-import { listRepeatedFields, listSurprises, listViolations, listWrongRows } from "./threeWayDiff/oracle.ts";
+import {
+  listRepeatedFields,
+  listSurprises,
+  listUnprintedProblems,
+  listViolations,
+  listWrongRestarts,
+  listWrongRows,
+} from "./threeWayDiff/oracle.ts";
+import type { Twist } from "./threeWayDiff/twists.ts";
 import { drawManagerName } from "./threeWayDiff/writes.ts";
 
 const seed = Number(process.env.PROPERTY_SEED ?? 1);
@@ -45,7 +55,31 @@ const allCases = Array.from({ length: count }, (_, index) => ({
   deployer: chooseDeployer(index),
   manifest: readManifest(index % 3 === 0 ? "customResource.yaml" : `builtIn/${random.pick(builtInFiles)}`),
 }));
-const cases = sampleInShortRun("random histories", allCases, 4);
+const selectDeployers = (...names: readonly string[]) => deployers.filter(({ name }) => names.includes(name));
+const deployersByTwist: Readonly<Record<Twist, readonly Deployer[]>> = {
+  "first server-side apply": [...selectDeployers("kubectl server-side"), createNamedKubectl("ci")],
+  "duplicate item": selectDeployers("kubectl client-side", "Helm 3"),
+  "refused apply": selectDeployers("kubectl server-side", "kubectl client-side", "Helm 4"),
+};
+const twists = Object.keys(deployersByTwist) as Twist[];
+const filesWithVariables = builtInFiles.filter((name) => readData(`builtIn/${name}`).includes(" env:"));
+const twistedCases = Array.from({ length: count / 2 }, (_, position) => {
+  const twist = twists[position % twists.length] ?? expect.unreachable();
+  const isCustom = twist !== "duplicate item" && random.below(3) === 0;
+  const name = random.pick(twist === "duplicate item" ? filesWithVariables : builtInFiles);
+  return {
+    index: count + position,
+    seed: random.below(2 ** 31),
+    deployer: random.pick(deployersByTwist[twist]),
+    manifest: readManifest(isCustom ? "customResource.yaml" : `builtIn/${name}`),
+    twist,
+  };
+});
+const cases = sampleInShortRun<HistoryCase & { readonly index: number }>(
+  "random histories",
+  [...allCases, ...twistedCases],
+  4,
+);
 
 let server: TestServer;
 const connection = createCluster();
@@ -67,12 +101,14 @@ afterAll(async () => {
 vi.setConfig({ maxConcurrency: 3 });
 
 for (const historyCase of cases) {
-  const { index, deployer, manifest } = historyCase;
-  test.concurrent(`history ${index} of seed ${seed}: ${manifest.kind} by ${deployer.name}`, async () => {
+  const { index, deployer, manifest, twist } = historyCase;
+  test.concurrent(`history ${index} of seed ${seed}: ${manifest.kind} by ${deployer.name}${twist ? `, ${twist}` : ""}`, async () => {
     const history = await play(historyCase);
     const { withRules, withoutRules } = history.findings;
     const violations = [
       ...listWrongRows(history),
+      ...listWrongRestarts(history),
+      ...listUnprintedProblems(history),
       ...listViolations(history, withRules).map((violation) => `with rules: ${violation}`),
       ...listViolations(history, withoutRules).map((violation) => `without rules: ${violation}`),
       ...listRepeatedFields(withRules).map((field) => `with rules: two findings for ${field}`),
@@ -113,5 +149,5 @@ Edit: ${edit}
 Apply: ${refusal}
 Findings with rules:${printFindings(findings.withRules)}
 Findings without rules:${printFindings(findings.withoutRules)}
-`;
+${findings.printedPlan}`;
 }

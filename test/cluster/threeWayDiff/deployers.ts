@@ -74,6 +74,15 @@ export function createUndeclaredDeployer(manager: string, method: "server-side" 
   };
 }
 
+/** kubectl server-side under another name, for which the server does not keep the last-applied annotation. */
+export function createNamedKubectl(manager: string): Deployer {
+  return {
+    ...createUndeclaredDeployer(manager, "server-side"),
+    name: `kubectl server-side as ${manager}`,
+    checkArguments: `-f app.yaml --server-side --force-conflicts --field-manager ${manager}`,
+  };
+}
+
 export function createKustomization(namespace: string): object {
   return {
     apiVersion: "kustomize.toolkit.fluxcd.io/v1",

@@ -7,10 +7,12 @@ import type { CheckOptions } from "../../../server/cli/flags/arguments.ts";
 import { parseCommandLine } from "../../../server/cli/flags/program.ts";
 import { planInputs } from "../../../server/cli/inputs/planInputs.ts";
 import type { CliEnvironment } from "../../../server/cli/model.ts";
+import { printPlan } from "../../../server/cli/plan/planReport.ts";
 import { buildJsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { JsonRow } from "../../../server/cli/reports/jsonRows.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import { nameFieldBriefly } from "../../../shared/ownership/wording/fieldNames.ts";
 
 export interface FindingSummary extends Pick<Finding, "code" | "severity"> {
   readonly paths: readonly string[];
@@ -21,6 +23,11 @@ export interface Findings {
   readonly withoutRules: readonly FindingSummary[];
   /** The rows of the JSON report. Undefined if the object was not checked, or is created anew. */
   readonly rows: readonly JsonRow[] | undefined;
+  /** The rows of an object whose apply is predicted to fail. */
+  readonly refusedRows: readonly JsonRow[];
+  readonly printedPlan: string;
+  /** For each error and warning, the texts of which one must be printed: its cause, or the name of a field's row. */
+  readonly problemTexts: readonly (readonly string[])[];
 }
 
 export async function collectFindings(
@@ -57,7 +64,26 @@ export async function collectFindings(
   const objects = buildJsonReport(run).units.flatMap((unit) => unit.objects);
   const isMerged = objects.every(({ action }) => action === "update" || action === "unchanged");
   const rows = isMerged ? objects.flatMap((object) => object.rows ?? []) : undefined;
-  return { rows, withRules: listFindings(run.plans).map(summarize), withoutRules: findingsPerObject.flat() };
+  const layout = {
+    useColor: false,
+    columns: undefined,
+    isAscii: false,
+    isVerbose: false,
+    getFileName: run.getFileName,
+  };
+  const problems = listFindings(run.plans).filter(({ severity }) => severity === "error" || severity === "warning");
+  return {
+    rows,
+    refusedRows: objects.flatMap((object) => (object.action === "fail" && object.rows) || []),
+    printedPlan: printPlan(run, "whole", undefined, layout),
+    problemTexts: problems.map(({ detail, briefDetail = detail, isAboutRows, path, fields = [path] }) => [
+      detail,
+      briefDetail,
+      ...(isAboutRows ? fields.map((field) => nameFieldBriefly(field)) : []),
+    ]),
+    withRules: listFindings(run.plans).map(summarize),
+    withoutRules: findingsPerObject.flat(),
+  };
 }
 
 function summarize({

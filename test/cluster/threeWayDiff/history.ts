@@ -1,4 +1,5 @@
 /** Plays one history: a commit and its apply, random writes, a random edit, `check`, and the next real apply. */
+
 import { utimesSync } from "node:fs";
 import { join } from "node:path";
 import { inject } from "vitest";
@@ -14,17 +15,20 @@ import { collectDiagnostics } from "./diagnostics.ts";
 import { diffScalars, type Field } from "./fields.ts";
 import { collectFindings, type FindingSummary, type Findings } from "./findings.ts";
 import { type Change, drawChange } from "./randomChange.ts";
+import { addDuplicate, addLabel, breakSchema, removeOneCopy, type Twist } from "./twists.ts";
 import { maxDraws, readObject, sendIfValid, writeAtRandom } from "./writes.ts";
 
 export interface HistoryCase {
   readonly seed: number;
   readonly deployer: Deployer;
   readonly manifest: ClusterObject;
+  readonly twist?: Twist;
 }
 
 export interface History {
   readonly writes: readonly string[];
   readonly edit: string | undefined;
+  readonly twist: Twist | undefined;
   /** The file before and after the edit. */
   readonly manifests: readonly ClusterObject[];
   /** The same two as the server would create them, with its defaults and notation. */
@@ -47,10 +51,11 @@ export async function playHistory(
   connection: Cluster,
   historyCase: HistoryCase,
 ): Promise<History> {
-  const { seed, deployer } = historyCase;
+  const { seed, deployer, twist } = historyCase;
   const random = randomFrom(seed);
   const namespace = `ledger-${seed}`;
-  const manifest = moveToNamespace(historyCase.manifest, namespace);
+  const placed = moveToNamespace(historyCase.manifest, namespace);
+  const manifest = twist === "duplicate item" ? addDuplicate(placed, random) : placed;
   const { root, write } = folderWith(deployer.createOtherFiles?.(namespace));
   const programs = programsIn(root, cluster, inject("deployers"));
   const save = (object: ClusterObject, time: number): void =>
@@ -67,7 +72,10 @@ export async function playHistory(
   await programs.must("git", ["init", "--quiet", "--initial-branch=main", "--template="]);
   save(manifest, Date.now() - hour);
   await commit(programs, Date.now() - hour);
-  const firstApply = await apply(manifest);
+  const firstApply =
+    twist === "first server-side apply"
+      ? await programs.run("kubectl", ["apply", "-f", "-"], { input: printManifest(addLabel(manifest)) })
+      : await apply(manifest);
   const base = await previewCreation(cluster, manifest);
   if (firstApply.code !== 0 || base === undefined) throw new Error(`the first apply failed: ${firstApply.stderr}`);
   const path = await cluster.pathOf(manifest);
@@ -78,7 +86,9 @@ export async function playHistory(
   const theirs = await readObject(cluster, path);
 
   const contested = writes.map(({ field }) => field);
-  const edit = random.below(4) === 0 ? undefined : await drawEdit(cluster, manifest, base, random, contested);
+  const edit =
+    (await drawTwistedEdit(cluster, twist, manifest, base, random)) ??
+    (random.below(4) === 0 ? undefined : await drawEdit(cluster, manifest, base, random, contested));
   const isCommitted = random.below(2) === 0;
   // The result must not depend on how soon after the writes the edit is made.
   const editedAt = deployedAt + writes.length * 60_000 + random.pick([5_000, 48 * hour]);
@@ -107,6 +117,7 @@ export async function playHistory(
     edit:
       edit &&
       `${edit.description} (${isCommitted ? "committed" : "saved"} ${(editedAt - deployedAt) / 1000} s after the apply)`,
+    twist,
     manifests: [manifest, edit?.object ?? manifest],
     base,
     mine: edit?.stored ?? base,
@@ -140,6 +151,25 @@ async function previewCreation(cluster: ClusterClient, manifest: ClusterObject):
   const body = moveToNamespace(manifest, "default");
   const path = (await cluster.pathOf(body)).replace(/\/[^/]+$/, "");
   return sendIfValid(cluster, { method: "POST", path, body, query: { dryRun: "All" } });
+}
+
+/** Undefined if the history takes an ordinary edit. */
+async function drawTwistedEdit(
+  cluster: ClusterClient,
+  twist: Twist | undefined,
+  manifest: ClusterObject,
+  base: ClusterObject,
+  random: Random,
+): Promise<(Omit<Change, "field"> & { readonly stored: ClusterObject }) | undefined> {
+  if (twist === "duplicate item" && random.below(3) > 0) {
+    const change = removeOneCopy(manifest, random);
+    return { ...change, stored: (await previewCreation(cluster, change.object)) ?? base };
+  }
+  for (let draw = 0; twist === "refused apply" && draw < maxDraws; draw++) {
+    const change = breakSchema(manifest, random);
+    if ((await previewCreation(cluster, change.object)) === undefined) return { ...change, stored: base };
+  }
+  return undefined;
 }
 
 async function drawEdit(

@@ -1,7 +1,9 @@
 /** Judges findings by what the real apply did. It knows no managers, no rules' conditions and no kinds of history. */
 
 import { isDeepStrictEqual } from "node:util";
+import type { JsonRow } from "../../../server/cli/reports/jsonRows.ts";
 import { describeChange, listChanges, readPrintedPath } from "../../resolutions/judge/differences.ts";
+import type { ClusterObject } from "../connect.ts";
 import { derivedPaths, diffScalars, type Field, listFields, toStoredPath } from "./fields.ts";
 import type { FindingSummary } from "./findings.ts";
 import type { History } from "./history.ts";
@@ -20,6 +22,7 @@ export function listSurprises({
   theirs,
   result,
   refusal,
+  twist,
 }: History): readonly Surprise[] {
   if (refusal !== undefined) return [];
   const [pathsBefore = [], pathsAfter = []] = manifests.map((manifest) =>
@@ -36,7 +39,12 @@ export function listSurprises({
   const lostEdits = listLostChanges(base, mine, result).filter(
     (field) => editedPaths.has(field.path) && !isHandedOver(field),
   );
+  // What an earlier pipeline sent beside the file is nobody's removal either.
+  const lostExtras = twist === "first server-side apply" ? listLostChanges(base, deployed, result) : [];
   return [
+    ...lostExtras
+      .filter(({ path }) => path.endsWith("example.test/team") && readPrintedPath(theirs, path) === "shop")
+      .map((field): Surprise => ({ ...field, outcome: "undone" })),
     ...listLostChanges(deployed, theirs, result).map((field): Surprise => ({ ...field, outcome: "undone" })),
     ...lostEdits.map((field): Surprise => ({ ...field, outcome: "not arriving" })),
   ];
@@ -78,27 +86,65 @@ export function listRepeatedFields(findings: readonly Pick<FindingSummary, "path
 }
 
 /** Each field that the real apply changed is in a row of the plan, and each row has the real values. */
-export function listWrongRows({ theirs, result, refusal, findings: { rows } }: History): readonly string[] {
-  if (rows === undefined || refusal !== undefined) return [];
+export function listWrongRows(history: History): readonly string[] {
+  const { theirs, result, refusal, findings } = history;
+  const { rows } = findings;
+  if (refusal !== undefined) return listInventedRemovals(history);
+  if (rows === undefined) return [];
   const changing = rows.filter(({ effect }) => effect !== "stays" && effect !== "not-arriving");
-  const toContent = (object: History["theirs"]) => ({
-    ...object,
-    metadata: { ...object.metadata, managedFields: undefined },
-  });
-  const missed = listChanges(
-    toContent(theirs),
-    toContent(result),
-    changing.map(({ path }) => path),
-  ).filter(({ path }) => !derivedPaths.some((pattern) => pattern.test(path)));
-  const invented = rows.filter((row) => {
-    const real = [theirs, result].map((object) => readPrintedPath(object, row.path));
-    if (row.effect === "may-change") return false;
-    if (changing.includes(row) === isDeepStrictEqual(real[0], real[1])) return true;
+  const changedPaths = changing.map(({ path }) => path);
+  const versions = [0, 1].map((ordinal) => [selectCopies(theirs, ordinal), selectCopies(result, ordinal)] as const);
+  const missed = versions
+    .flatMap(([before, after]) => listChanges(before, after, changedPaths))
+    .filter(({ path }) => !derivedPaths.some((pattern) => pattern.test(path)));
+  const isReal = (row: JsonRow, objects: readonly ClusterObject[]): boolean => {
+    const real = objects.map((object) => readPrintedPath(object, row.path));
+    if (changing.includes(row) === isDeepStrictEqual(real[0], real[1])) return false;
     const said = [row.before, row.after];
-    return row.summary === undefined && !JSON.stringify(said).includes("(hidden") && !isDeepStrictEqual(said, real);
-  });
+    return row.summary !== undefined || JSON.stringify(said).includes("(hidden") || isDeepStrictEqual(said, real);
+  };
+  const invented = rows.filter((row) => row.effect !== "may-change" && !versions.some((pair) => isReal(row, pair)));
   return [
-    ...missed.map((change) => `no row for ${describeChange(change)}`),
+    ...new Set(missed.map((change) => `no row for ${describeChange(change)}`)),
     ...invented.map((row) => `wrong row ${JSON.stringify(row)}`),
   ];
+}
+
+/** The object with only the first or the second copy of each variable, since a path cannot tell them apart. */
+function selectCopies(object: ClusterObject, ordinal: number): ClusterObject {
+  const copy = structuredClone({ ...object, metadata: { ...object.metadata, managedFields: undefined } });
+  for (const { key, value, container } of listFields(copy)) {
+    if (key !== "env" || !Array.isArray(value)) continue;
+    const isWanted = (item: { readonly name: string }): boolean =>
+      value.filter(({ name }) => name === item.name).indexOf(item) === ordinal;
+    Reflect.set(container, key, value.filter(isWanted));
+  }
+  return copy;
+}
+
+/** A refused apply changes nothing, so no row may take away or reset what the last accepted file has. */
+function listInventedRemovals({ twist, manifests: [accepted], theirs, findings }: History): readonly string[] {
+  const isInvented = ({ path, effect, after, summary }: JsonRow): boolean => {
+    const written = readPrintedPath(accepted, path);
+    if (effect === "stays" || summary !== undefined || written === undefined) return false;
+    return after === undefined || (isDeepStrictEqual(written, readPrintedPath(theirs, path)) && effect !== "conflicts");
+  };
+  const rows = twist === "refused apply" ? findings.refusedRows : [];
+  return rows.filter(isInvented).map((row) => `invented row ${JSON.stringify(row)}`);
+}
+
+/** The controller of a workload makes a new revision exactly if the pod template has changed. */
+export function listWrongRestarts({ theirs, result, refusal, findings }: History): readonly string[] {
+  if (refusal !== undefined || findings.rows === undefined) return [];
+  const [before, after] = [theirs, result].map((object) => readPrintedPath(object, ".spec.template"));
+  const rollsOut =
+    ["Deployment", "StatefulSet", "DaemonSet"].includes(result.kind) &&
+    readPrintedPath(result, ".spec.paused") !== true &&
+    !isDeepStrictEqual(before, after);
+  return findings.printedPlan.includes("pods restart") === rollsOut ? [] : [`pods restart: really ${rollsOut}`];
+}
+
+export function listUnprintedProblems({ findings: { problemTexts, printedPlan } }: History): readonly string[] {
+  const isPrinted = (text: string): boolean => printedPlan.toLowerCase().includes(text.toLowerCase());
+  return problemTexts.filter((texts) => !texts.some(isPrinted)).map(([detail]) => `not in the plan: ${detail}`);
 }

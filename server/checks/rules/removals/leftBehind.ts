@@ -82,7 +82,7 @@ export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArra
   // Skip a live field that cannot be combined with a field of the manifest: the `excluded-field` rule reports it.
   const exclusions = findExclusiveFieldPairs(snapshot);
   const unreported = leftovers
-    .filter(({ path, outcome }) => outcome === "stays" || !removed.some((field) => pathsOverlap(field.path, path)))
+    .filter(({ path, outcome }) => outcome !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)))
     .filter(({ path }) => !exclusions.some(({ stays }) => isAtOrBelow(path, stays)));
   const groups = groupBy(
     selectUnsuppressed(snapshot, leftBehind.code, unreported),

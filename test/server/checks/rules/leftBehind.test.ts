@@ -71,6 +71,7 @@ data:
 kind: ConfigMap
 data:
 ^^^^ warning left-behind 💡 Apply will delete data.legacy (live "on"), left over from a client-side apply, if kubectl applies it
+^^^^ warning removes-field 💡 Apply will delete data.filled (live "in"), which kubectl apply set
   a: x
 //- live
 ${printLastApplied('{"a":"x","legacy":"on"}')}data:

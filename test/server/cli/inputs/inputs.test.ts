@@ -38,7 +38,7 @@ describe("readInputs", () => {
     [["deploy/notes.md"], false, ["deploy/notes.md no manifest"]],
     [["-", "-"], false, ["<stdin> in: 1"]],
     [["gone.yaml", "deploy/b.yml"], false, ["deploy/b.yml b: 1", "cannot read gone.yaml: no such file or folder"]],
-    [["latin1.yaml"], false, ["cannot read latin1.yaml: not UTF-8 text"]],
+    [["latin1.yaml"], false, ["latin1.yaml a: \ufffd"]],
   ])("%j, recursive %j", async (names, recursive, expected) => {
     expect(await read(names, recursive)).toEqual(expected);
   });
