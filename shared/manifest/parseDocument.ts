@@ -5,7 +5,6 @@
 
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import { mebibyte } from "../inputLimits.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { deducedType } from "../schema/deduced.ts";
 import type { OverriddenDuplicateKey } from "../yaml/evaluate.ts";
@@ -19,9 +18,9 @@ import { findFieldLocations } from "./locate.ts";
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, ManifestProblem, Range } from "./model.ts";
 
 /** Longer YAML documents are not parsed, because that would block the editor. The API server takes no larger request. */
-export const maxDocumentLength: number = 3 * mebibyte;
+export const maxDocumentLength: number = 3 * 1024 * 1024;
 /** kubectl sends each item of a List by itself. */
-const maxListLength = 32 * mebibyte;
+const maxListLength = 32 * 1024 * 1024;
 
 /** Whether a document is too long to be parsed. */
 export function isDocumentTooLarge(text: string): boolean {

@@ -57,9 +57,10 @@ const allCases = Array.from({ length: count }, (_, index) => ({
 }));
 const selectDeployers = (...names: readonly string[]) => deployers.filter(({ name }) => names.includes(name));
 const deployersByTwist: Readonly<Record<Twist, readonly Deployer[]>> = {
-  "first server-side apply": [...selectDeployers("kubectl server-side"), createNamedKubectl("ci")],
+  "first server-side apply": [...selectDeployers("kubectl server-side"), createNamedKubectl("ci", "server-side")],
   "duplicate item": selectDeployers("kubectl client-side", "Helm 3"),
-  "refused apply": selectDeployers("kubectl server-side", "kubectl client-side", "Helm 4"),
+  // The tool decides whether an unknown field is refused, so it must not be guessed from the other writes.
+  "refused apply": [...selectDeployers("kubectl server-side", "Helm 4"), createNamedKubectl("ci", "client-side")],
 };
 const twists = Object.keys(deployersByTwist) as Twist[];
 const filesWithVariables = builtInFiles.filter((name) => readData(`builtIn/${name}`).includes(" env:"));

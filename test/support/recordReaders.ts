@@ -25,6 +25,7 @@ export const annotationReadersByReason: Readonly<Record<string, readonly string[
     "server/checks/rules/deployment/sharedObject.ts",
     "server/cli/audit/significantFields.ts",
     "shared/ownership/prediction/fields/leftovers.ts",
+    "shared/ownership/prediction/kubectlMigration.ts",
   ],
   "works before the deployer is known": [
     "server/checks/fixes/unowned/usersContent.ts",

@@ -74,12 +74,13 @@ export function createUndeclaredDeployer(manager: string, method: "server-side" 
   };
 }
 
-/** kubectl server-side under another name, for which the server does not keep the last-applied annotation. */
-export function createNamedKubectl(manager: string): Deployer {
+/** kubectl under another name, which `check` is told. */
+export function createNamedKubectl(manager: string, method: "server-side" | "client-side"): Deployer {
+  const flags = method === "server-side" ? "--server-side --force-conflicts" : "--apply-with client-side";
   return {
-    ...createUndeclaredDeployer(manager, "server-side"),
-    name: `kubectl server-side as ${manager}`,
-    checkArguments: `-f app.yaml --server-side --force-conflicts --field-manager ${manager}`,
+    ...createUndeclaredDeployer(manager, method),
+    name: `kubectl ${method} as ${manager}`,
+    checkArguments: `-f app.yaml ${flags} --field-manager ${manager}`,
   };
 }
 

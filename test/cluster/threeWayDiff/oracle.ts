@@ -103,7 +103,9 @@ export function listWrongRows(history: History): readonly string[] {
     const said = [row.before, row.after];
     return row.summary !== undefined || JSON.stringify(said).includes("(hidden") || isDeepStrictEqual(said, real);
   };
-  const invented = rows.filter((row) => row.effect !== "may-change" && !versions.some((pair) => isReal(row, pair)));
+  const invented = rows.filter(
+    (row) => row.effect !== "may-change" && ![[theirs, result], ...versions].some((pair) => isReal(row, pair)),
+  );
   return [
     ...new Set(missed.map((change) => `no row for ${describeChange(change)}`)),
     ...invented.map((row) => `wrong row ${JSON.stringify(row)}`),

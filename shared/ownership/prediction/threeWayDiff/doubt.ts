@@ -61,10 +61,14 @@ const getInvalidFields = memoize((snapshot: Snapshot) => {
     ...findValidationErrors(snapshot).filter(({ kind }) => kind !== "duplicate"),
     ...findFatalValidationErrors(snapshot),
   ];
-  return fieldSetFromPaths([
+  const paths = [
     ...errors.map(getValidationErrorPath).map(widenMergeKeyToListItem),
     ...listIntendedPathsOfTypos(snapshot),
-  ]);
+  ];
+  // The rows have a Secret's `stringData` under `data`.
+  const isStringData = (path: FieldPath): boolean =>
+    snapshot.object.kind === "Secret" && isAtOrBelow(path, fieldPath("stringData"));
+  return fieldSetFromPaths(paths.map((path) => (isStringData(path) ? [field("data"), ...path.slice(1)] : path)));
 });
 
 /** Whether the field, or its absence, depends on a placeholder or on an input that is known only at apply time. */

@@ -10,14 +10,13 @@ import { resolveSchemaType } from "../../../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { findBase } from "../history/base.ts";
-import { listOtherHolders } from "../otherHolders.ts";
 import type { DiffRow } from "./rows.ts";
 
-/** Whether the last apply changed a list in which the row's item shared its merge key, before or after that change. */
+/** Whether a missing item shared its merge key with another, before or after the last change of its copies. */
 export function mayBeLostByLastPatch(snapshot: Snapshot, row: DiffRow): boolean {
   const { applier, kind } = snapshot;
   if (!applier.decided || applier.with === "server-side" || applier.with === "replace") return false;
-  if (listOtherHolders(snapshot, row).length > 0) return false;
+  if (row.theirs !== undefined) return false;
   return row.path.some((element, index) => {
     const mergeKey = findPatchMergeKey(snapshot, row.path.slice(0, index + 1));
     const key = element.kind === "key" ? element.keys.find(({ name }) => name === mergeKey) : undefined;

@@ -97,7 +97,7 @@ function judgeChange(snapshot: Snapshot, row: DiffRow): RowOutcome {
   }
   // "Undone" needs another write, and a live value that is still the last applied one shows none.
   if (isSameStoredValue(snapshot, path, storedBase, theirs))
-    return written !== undefined && row.isUnmet && result === undefined ? "not-arriving" : "arrives";
+    return written !== undefined && row.isUnmet ? "not-arriving" : "arrives";
   if (mayBeLostByLastPatch(snapshot, row)) return "unattributed";
   const isUndone =
     isSameStoredValue(snapshot, path, mine, storedBase) ||

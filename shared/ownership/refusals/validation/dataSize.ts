@@ -3,9 +3,10 @@
 import { utf8Length } from "../../../fieldpath/json.ts";
 import { fieldPath } from "../../../fieldpath/pathElement.ts";
 import { asMap, stringAt, type Value, type ValueMap, valueAt } from "../../../fieldpath/value.ts";
-import { mebibyte } from "../../../inputLimits.ts";
 import { readMaskedByteLength } from "../../../masking/tokens.ts";
 import type { FieldUnderValidation, InvalidField } from "./model.ts";
+
+const maxDataBytes = 1024 * 1024;
 
 /** The error stands at `kind`, since no single key is at fault. */
 export function* validateDataSize(_node: FieldUnderValidation, object: ValueMap): Iterable<InvalidField> {
@@ -25,12 +26,12 @@ export function findOversizedData(object: Value): InvalidField | undefined {
     ]);
   const sizesByKey = new Map([...measure(encodedName, countDecodedBytes), ...measure(plainName, utf8Length)]);
   const bytes = [...sizesByKey.values()].reduce((sum, size) => sum + size, 0);
-  if (bytes <= mebibyte) return undefined;
+  if (bytes <= maxDataBytes) return undefined;
   return {
     path: fieldPath("kind"),
     name: kind === "Secret" ? "data" : "[]",
     problem: { kind: "tooLarge", bytes },
-    serverError: `Too long: may not be more than ${mebibyte} bytes`,
+    serverError: `Too long: may not be more than ${maxDataBytes} bytes`,
   };
 }
 
