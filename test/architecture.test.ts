@@ -36,7 +36,7 @@ const belowOwnership = [...belowMasking, "shared/masking/"];
 const mayImport: Record<string, readonly string[]> = {
   "shared/util/": [],
   "shared/fieldpath/": ["shared/util/"],
-  "shared/schema/": ["shared/util/", "shared/fieldpath/"],
+  "shared/schema/": ["shared/util/", "shared/fieldpath/", "re2js"],
   "shared/typed/": ["shared/util/", "shared/fieldpath/", "shared/schema/"],
   "shared/apply/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/"],
   "shared/clientside/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/apply/"],

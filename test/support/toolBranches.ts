@@ -11,6 +11,7 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "shared/ownership/owners/deployers.ts",
     "shared/ownership/prediction/otherHolders.ts",
     "shared/ownership/prediction/fields/leftovers.ts",
+    "shared/ownership/prediction/kubectlMigration.ts",
     "shared/ownership/owners/managerTable.ts",
     "shared/ownership/owners/managers.ts",
     "shared/ownership/owners/origin/platformOrigins.ts",

@@ -13,6 +13,7 @@ import {
   getRunVerdict,
   listFailures,
   listFindings,
+  listHarms,
 } from "../../applyPlan/plan/public.ts";
 import type { Plan } from "../../applyPlan/types/public.ts";
 import { getToolProfile } from "../../desiredState/deployers/public.ts";
@@ -98,14 +99,6 @@ function describeUnchanged(plans: readonly Plan[], count: number, destination: s
   const release = plans.length === 1 ? plans[0]?.chart?.release : undefined;
   const objects = formatCount(count, "object");
   return [objects, release && `of release ${release}`, destination && `in ${destination}`].filter(Boolean).join(" ");
-}
-
-function listHarms({ harms: { undoes, overwrites, "not-arriving": notArriving } }: ApplyVerdict): readonly string[] {
-  return [
-    undoes > 0 ? `undo ${formatCount(undoes, "change")} made in the cluster` : "",
-    overwrites > 0 ? `overwrite ${formatCount(overwrites, "value")} of others` : "",
-    notArriving > 0 ? `leave out ${notArriving} of your edits` : "",
-  ].filter(Boolean);
 }
 
 function formatStep({ plans }: PlanRun, resolveCommand: string | undefined, layout: Layout): readonly string[] {

@@ -267,6 +267,7 @@ export interface ListFailure {
 
 /** A kind that can be listed, at its preferred version. */
 export interface ServedKind extends ApiVersionKind, Pick<ClusterKind, "namespaced" | "resource" | "verbs"> {
+  readonly subresources?: readonly string[];
   readonly shortNames?: readonly string[];
 }
 

@@ -10,7 +10,7 @@ import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
+import { isDocumentTooLarge } from "../../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { hasSecretKindLine, maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
@@ -175,7 +175,7 @@ export function readWrittenObjects(text: string, file: string, last: LastReading
 }
 
 function readDocumentObjects(text: string, file: string): readonly ObjectVersion[] {
-  if (text.length > maxDocumentLength) return [];
+  if (isDocumentTooLarge(text)) return [];
   const isSecret = hasSecretKindLine(text);
   return readDocumentsAsKubectl(text)
     .documents.map((value) => toVersion(value, file, isSecret))

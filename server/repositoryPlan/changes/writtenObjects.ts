@@ -16,7 +16,7 @@ import {
 } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
-import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
+import { isDocumentTooLarge } from "../../../shared/manifest/parseDocument.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { isWithin, listFolderAndAncestors, readTextWithin } from "../../io/files/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
@@ -176,7 +176,7 @@ export async function listWrittenObjects(
 }
 
 function parseDocuments(text: string): readonly Value[] {
-  return text.length > maxDocumentLength ? [] : readDocumentsAsKubectl(text).documents;
+  return isDocumentTooLarge(text) ? [] : readDocumentsAsKubectl(text).documents;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The judge's first stage: what can be told from the edited files alone, without rendering. */
 
+import { basename } from "node:path";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { findTextDamage } from "../../../../shared/manifest/editCheck.ts";
 import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
@@ -40,6 +41,10 @@ export function judgeForbiddenWrites(
   const written = files.filter(({ path, edits }) => path !== flagValuesName && edits.length > 0);
   const generated = written.find(({ text }) => isGeneratedFile(text));
   if (generated !== undefined) return [{ hazard: "forbiddenFile", text: explainGeneratedFile(generated.path) }];
+  // The character stands for bytes of another encoding, which would be lost in saving the file.
+  const undecoded = written.find(({ text }) => text.includes("\ufffd"));
+  if (undecoded !== undefined)
+    return [{ hazard: "forbiddenFile", text: `${basename(undecoded.path)} is not UTF-8 text. Save it as UTF-8 first` }];
   // A patch or a chart's value may repeat much more than the value that changes, so the whole texts are searched.
   const privateInputs = renderings.flatMap((rendering) => rendering.privateInputs ?? []);
   const publicFiles = written.filter(({ path }) => !privateInputs.some(({ file }) => file === path));

@@ -8,6 +8,8 @@
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { type Intent, intents, orderIntents } from "../../../../shared/intents.ts";
 import { rewordFinding, selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { isAddress } from "../../../../shared/util/address.ts";
@@ -61,6 +63,16 @@ export interface DisputeRequest extends ResolutionRequest {
   readonly findJointTrial?: JointTrialFinder;
 }
 
+/** Whether others have added fields that the apply leaves alone, so that nothing fails and no edit is lost. */
+function isHarmlessAddition({ snapshot, kind, leftovers }: Dispute): boolean {
+  return (
+    kind === "extra" &&
+    !snapshot.skippedMigration &&
+    leftovers.every(({ outcome }) => outcome === "stays") &&
+    findRowsOf(snapshot, leftovers).every((row) => !row.isChanged && judgeRow(snapshot, row) !== "not-arriving")
+  );
+}
+
 /** Simulates the resolutions of one dispute, each on top of the `earlier` steps, and selects the requested one. */
 export async function resolveDispute(
   objects: readonly UnitObject[],
@@ -83,10 +95,15 @@ export async function resolveDispute(
   // Each trial of a chart's value runs Helm, so advice that only points to the values is given without one.
   const needsTrial = (intent: Intent): boolean =>
     intent !== "take-theirs" || intent === advise().recommended || !pointsToChartValues(target);
+  const fallback = wanted === "recommended" && isHarmlessAddition(dispute) ? "leave" : undefined;
   const listNeededIntents = (): readonly Intent[] =>
     request.tries === "all"
       ? intents
-      : [...advise().intents.filter(needsTrial), ...intents.filter((intent) => intent === wanted), ...prematureIntents];
+      : [
+          ...advise().intents.filter(needsTrial),
+          ...intents.filter((intent) => intent === (fallback ?? wanted)),
+          ...prematureIntents,
+        ];
   // A failure may change what is advised, so the needed intents are listed again after each trial.
   for (
     let intent = listNeededIntents().find(isOpenToTrial);
@@ -107,7 +124,7 @@ export async function resolveDispute(
     selectAdvisedIntents(dispute, { failures, risky: listRisky() }).recommended === "keep-mine";
   const unasked = needsNoQuestion && request.mayForceUnasked ? "keep-mine" : undefined;
   const followed = recommended !== undefined && mayFollow(recommended) ? recommended : undefined;
-  const chosen = (wanted === "recommended" ? followed : wanted) ?? unasked;
+  const chosen = (wanted === "recommended" ? (followed ?? fallback) : wanted) ?? unasked;
   const resolutions = orderIntents(recommended).flatMap((intent) => {
     const result = passed.get(intent);
     return result === undefined ? [] : toResolution(objects, result, intent === recommended);

@@ -51,7 +51,7 @@ export function describeEffect({ effect, author }: PlanRow): string {
 
 function getRowSign(row: PlanRow): RowText["sign"] {
   if (staysAsLive(row)) return "=";
-  if ((row.before === undefined) === (row.after === undefined)) return "~";
+  if ((row.before === undefined) === (row.after === undefined) || isValueOfItem(row.path)) return "~";
   return row.before === undefined ? "+" : "-";
 }
 
@@ -88,8 +88,16 @@ function describeInRow(row: PlanRow): string | undefined {
   const { before, after } = listSides(row);
   if (before !== undefined && after !== undefined) return describeReplacement(before, after, row.isSameValue === true);
   const text = printValue(before ?? after ?? "(none)");
-  if (text === undefined || !isContestedRow(row)) return text;
-  return before === undefined ? `(none) → ${text}` : `${text} → (none)`;
+  const isOfItem = isValueOfItem(row.path) && !staysAsLive(row);
+  if (text === undefined || !(isContestedRow(row) || isOfItem)) return text;
+  const none = isOfItem ? "(no value)" : "(none)";
+  return before === undefined ? `${none} → ${text}` : `${text} → ${none}`;
+}
+
+/** Such a row has the name of its item, as in `env[QUEUE]`, although the item neither comes nor goes. */
+function isValueOfItem(path: FieldPath): boolean {
+  const last = path.at(-1);
+  return last?.kind === "field" && last.name === "value" && path.at(-2)?.kind === "key";
 }
 
 function describeReplacement(before: Value, after: Value, isSameValue: boolean): string | undefined {

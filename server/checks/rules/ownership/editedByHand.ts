@@ -125,8 +125,12 @@ function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>)
   const managers = [...new Set(group.map(({ owner }) => owner))];
   const subject = `${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
   const place = { ...locateMissingFields(snapshot, group), managers };
-  if (outcome === "migrated")
-    return { ...place, verdict: "possiblyChanges", detail: `delete ${subject}: the tool takes over that entry` };
+  if (outcome === "migrated" || outcome === "mayBeAdopted")
+    return {
+      ...place,
+      verdict: outcome === "migrated" ? "changes" : "possiblyChanges",
+      detail: `delete ${subject}: the tool takes over that entry`,
+    };
   if (outcome === "adopted")
     return { ...place, verdict: "changes", detail: `delete ${subject}: ${snapshot.policy?.managerAdoption?.because}` };
   const statement = describeStaying(

@@ -102,7 +102,8 @@ test("the file's own args, toleration and memory limit are not removed", async (
   expect(textAfter(chosen)).toBe(fixed.replace("256Mi", "512Mi"));
   expect(chosen.verdict).toEqual({
     outcome: "succeeds",
-    text: "After these edits, the apply will succeed if you apply once with --force-conflicts",
+    isHarmful: true,
+    text: "After these edits, the apply will succeed if you apply once with --force-conflicts, and overwrite 1 value of others",
   });
 });
 
