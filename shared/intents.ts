@@ -78,6 +78,8 @@ export interface Offer {
   readonly dropsEdit: boolean;
   /** Set if it takes the field out of the files. */
   readonly isRemoval?: true | undefined;
+  /** Set if "Remove all fields I don't own" starts with this choice made. */
+  readonly startsTicked?: true | undefined;
   /** Whether it has no step at all, as Keep mine where the apply overwrites the field anyway. */
   readonly isNoOp: boolean;
   /** False if it only edits files, and can be carried out with one click. */

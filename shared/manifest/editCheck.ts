@@ -9,6 +9,7 @@
  */
 
 import { equalValues } from "../fieldpath/compare.ts";
+import { isCollection } from "../fieldpath/value.ts";
 import { listLineChanges } from "../hunks/lines.ts";
 import { groupBy } from "../util/collections.ts";
 import { evaluateYaml } from "../yaml/evaluate.ts";
@@ -29,14 +30,17 @@ import type { Range } from "./model.ts";
 import { pairEditedItems } from "./pairEditedItems.ts";
 import { listHelmExpressions } from "./placeholders.ts";
 
-/** Says what an edit changes besides values, phrased to follow "the edit would". Undefined if the edit passes. */
-export function findTextDamage(text: string, editedText: string): string | undefined {
+/**
+ * Says what an edit changes besides values, phrased to follow "the edit would". Undefined if the edit passes. With
+ * `maySplitAliases`, a use of an anchor may get a value of its own.
+ */
+export function findTextDamage(text: string, editedText: string, maySplitAliases = false): string | undefined {
   const documents = splitDocuments(text);
   const editedDocuments = splitDocuments(editedText);
   if (documents.length !== editedDocuments.length) return compareLines(text, editedText);
   for (const [index, document] of documents.entries()) {
     const edited = editedDocuments[index]?.text ?? "";
-    const damage = document.text === edited ? undefined : compareDocuments(document.text, edited);
+    const damage = document.text === edited ? undefined : compareDocuments(document.text, edited, maySplitAliases);
     if (damage !== undefined) return damage;
   }
   return undefined;
@@ -51,7 +55,7 @@ function parseTrees(text: string): readonly EvaluatedTree[] | undefined {
   return trees instanceof YamlError ? undefined : trees;
 }
 
-function compareDocuments(text: string, editedText: string): string | undefined {
+function compareDocuments(text: string, editedText: string, maySplitAliases: boolean): string | undefined {
   const trees = parseTrees(text);
   const editedTrees = trees && parseTrees(editedText);
   if (trees === undefined || trees.length === 0 || editedTrees?.length !== trees.length)
@@ -60,7 +64,8 @@ function compareDocuments(text: string, editedText: string): string | undefined 
   for (const [index, { node }] of trees.entries()) comparison.compareNodes(node, editedTrees[index]?.node ?? node);
   // An edit that changes no value is about the text itself, as one of a `# field-manager` comment is.
   const changesValue = trees.some(({ value }, index) => !equalValues(value, editedTrees[index]?.value ?? null));
-  return changesValue ? (comparison.damage ?? comparison.compareGaps()) : undefined;
+  if (!changesValue) return undefined;
+  return comparison.damage ?? comparison.compareGaps() ?? (maySplitAliases ? undefined : comparison.splitAlias);
 }
 
 /** `counterpart` is the start of the same token in the edited text. */
@@ -70,6 +75,7 @@ interface Token extends Range {
 
 class TreeComparison {
   damage: string | undefined;
+  splitAlias: string | undefined;
   readonly #text: string;
   readonly #editedText: string;
   readonly #tokens: Token[] = [];
@@ -82,9 +88,8 @@ class TreeComparison {
 
   compareNodes(node: YamlNode, edited: YamlNode): void {
     if (node.kind === "alias" && (edited.kind !== "alias" || edited.name !== node.name))
-      this.damage ??= `replace the alias *${node.name}`;
-    else if (node.anchor !== undefined && node.anchor !== edited.anchor)
-      this.damage ??= `drop the anchor &${node.anchor}`;
+      this.splitAlias ??= `replace the alias *${node.name}`;
+    if (node.anchor !== undefined && node.anchor !== edited.anchor) this.damage ??= `drop the anchor &${node.anchor}`;
     else if (hasEntries(node) && hasEntries(edited) && node.kind === edited.kind) this.#compareEntries(node, edited);
     else this.#compareLeaves(node, edited);
   }
@@ -119,6 +124,8 @@ class TreeComparison {
     const paired = new Set(pairs.values());
     for (const [index, entry] of edited.entries.entries()) {
       if (paired.has(index)) continue;
+      if (node.kind === "map" && isCollection(node.value?.get(entry.name ?? "")))
+        this.splitAlias ??= `write out ${entry.name}, which a merge key (<<) brings`;
       if (entry.key !== undefined) this.#addEdited(entry.key);
       this.#addEdited(entry.value);
     }

@@ -1,8 +1,9 @@
 /**
  * Edits the text of a YAML map or list, leaf by leaf, until it has a wanted value.
  *
- * Invariants: no map, list or item that stays is printed again, and no alias is replaced.
+ * Invariant: no map, list or item that stays is printed again, unless an alias has to be written out.
  */
+
 import { equalValues } from "../fieldpath/compare.ts";
 import { isCollection, isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import { getOrCompute } from "../util/collections.ts";
@@ -12,6 +13,7 @@ import {
   isBlockScalar,
   type ListNode,
   type MapNode,
+  resolveAlias,
   type YamlNode,
 } from "../yaml/node.ts";
 import { buildBlockScalarEdit } from "./blockScalars.ts";
@@ -41,6 +43,8 @@ export interface EditStyle {
    * map overrides the key that its merge key (`<<`) brings.
    */
   readonly editsAnchors: boolean;
+  /** Whether one use of an anchor may get a value of its own, by a merge key or by being written out. */
+  readonly editsAliases: boolean;
 }
 
 interface EditedSource extends YamlSource, EditStyle {}
@@ -76,7 +80,8 @@ function listMapEdits(source: EditedSource, map: MapNode, wanted: ValueMap): rea
   if (differences.some(([name]) => entriesByName.has(name))) return changes;
   // To override a merged map or list would copy all of it out of its anchor.
   const mayOverride = (merged: Value | undefined): boolean =>
-    source.editsAnchors ? !map.entries.some(({ merge }) => merge) : merged === undefined || !isCollection(merged);
+    source.editsAliases ||
+    (source.editsAnchors ? !map.entries.some(({ merge }) => merge) : merged === undefined || !isCollection(merged));
   const additions = differences.flatMap(([name, value]) =>
     mayOverride(map.value?.get(name)) ? { name, value: asPrintable(source, value) } : [],
   );
@@ -123,26 +128,32 @@ function listInsertions(
   );
 }
 
-/** The indexes of the items that `shorter` lacks; undefined if it differs in any other way. */
-export function findExtraItems(longer: ValueList, shorter: ValueList): readonly number[] | undefined {
-  const extraIndexes: number[] = [];
-  for (const [index, item] of longer.entries()) {
-    const expectedItem = shorter[index - extraIndexes.length];
-    if (expectedItem === undefined || !equalValues(item, expectedItem)) extraIndexes.push(index);
-  }
-  return longer.length - extraIndexes.length === shorter.length ? extraIndexes : undefined;
-}
-
 function editEntry(
   source: EditedSource,
   parent: CollectionNode,
   entry: CollectionEntry,
   value: Value,
 ): readonly TextEdit[] {
-  if (entry.value.kind === "alias" || (entry.value.uses.length > 0 && !source.editsAnchors)) return [];
+  if (entry.value.kind === "alias") return source.editsAliases ? [replaceAlias(source, parent, entry, value)] : [];
+  if (entry.value.uses.length > 0 && !source.editsAnchors) return [];
   const lineEdit = source.allowsBlocks ? buildBlockScalarEdit(source.text, entry.value, value) : undefined;
   if (lineEdit !== undefined) return [lineEdit];
   return listNextEdits(source, entry.value, value) ?? [replaceValue(source, parent, entry, value)];
+}
+
+/** A map keeps following its anchor by a merge key, and the next round adds the keys that differ. A merge removes none. */
+function replaceAlias(source: EditedSource, parent: CollectionNode, entry: CollectionEntry, value: Value): TextEdit {
+  const { text } = source;
+  const { key, value: alias } = entry;
+  const shared = resolveAlias(alias);
+  const sharedKeys = shared.kind === "map" ? [...(shared.value?.keys() ?? [])] : [];
+  if (!isMap(value) || sharedKeys.length === 0 || !sharedKeys.every((name) => value.has(name)))
+    return replaceValue(source, parent, entry, value);
+  const merge = `<<: ${text.slice(alias.start, alias.end)}`;
+  if (parent.flow || key === undefined) return { range: alias, newText: parent.flow ? `{${merge}}` : merge };
+  const end = endOfLine(text, alias.end);
+  const lines = printBlockValue(source, entry, new Map([["merge", true]])).replace("merge: true", () => merge);
+  return { range: { start: text.indexOf(":", key.end) + 1, end }, newText: text.slice(alias.end, end) + lines };
 }
 
 /** Replaces an entry's value. Its key, its anchor and the comment on its first line stay. */

@@ -9,6 +9,9 @@ export interface ItemTest {
   readonly value: Value;
 }
 
+/** An Ingress's rule goes by its host. */
+const nameKeys: readonly string[] = ["name", "host"];
+
 /**
  * Identifies each list item on the way to `keys`: by its name, or else by its content. `isStable` says whether a value
  * is already the same when the patch runs, and only such entries of an item are tested.
@@ -23,10 +26,14 @@ export function listItemTests(
     const itemKeys = keys.slice(0, depth + 1);
     const item = typeof key === "number" ? valueAtKeyPath(object, itemKeys) : undefined;
     if (item === undefined) continue;
-    const name = valueAt(item, "name");
-    const isNamesake = (other: Value): boolean => equalValues(valueAt(other, "name") ?? null, name ?? null);
-    if (name !== undefined && listAt(valueAtKeyPath(object, keys.slice(0, depth))).filter(isNamesake).length === 1) {
-      tests.push({ keys: [...itemKeys, "name"], value: name });
+    const items = listAt(valueAtKeyPath(object, keys.slice(0, depth)));
+    const nameKey = nameKeys.find((candidate) => valueAt(item, candidate) !== undefined) ?? "";
+    const name = valueAt(item, nameKey);
+    if (
+      name !== undefined &&
+      items.filter((other) => equalValues(valueAt(other, nameKey) ?? null, name)).length === 1
+    ) {
+      tests.push({ keys: [...itemKeys, nameKey], value: name });
       continue;
     }
     const stableEntries = [...asMap(item)].filter(([entryKey]) => isStable([...itemKeys, entryKey]));

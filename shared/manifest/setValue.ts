@@ -94,15 +94,24 @@ export function setValueInYamlText(fileText: string, offset: number, keys: KeyPa
     : fileText.slice(0, start) + editedText + fileText.slice(start + text.length);
 }
 
-/** Returns the document's text, edited until it has this value. An anchor is edited only if all its uses change alike. */
+/**
+ * Returns the document's text, edited until it has this value. An anchor is edited for all its uses if they change alike.
+ * Only otherwise does a use get a value of its own.
+ */
 export function rewriteDocument(document: ParsedYamlDocument, value: Value): string | undefined {
-  for (const editsAnchors of document.text.includes("&") ? [false, true] : [false])
+  for (const anchorStyle of document.text.includes("&") ? anchorStyles : anchorStyles.slice(0, 1))
     for (const allowsBlocks of [true, false]) {
-      const editedText = rewriteInStyle(document, value, { allowsBlocks, editsAnchors });
+      const editedText = rewriteInStyle(document, value, { ...anchorStyle, allowsBlocks });
       if (editedText !== undefined) return editedText;
     }
   return undefined;
 }
+
+const anchorStyles: readonly Omit<EditStyle, "allowsBlocks">[] = [
+  { editsAnchors: false, editsAliases: false },
+  { editsAnchors: true, editsAliases: false },
+  { editsAnchors: true, editsAliases: true },
+];
 
 /**
  * The most rounds of edits for one document, since each round parses the document again. Each nesting level that

@@ -56,7 +56,8 @@ const editSettings = (text: string) => ({ "chart/templates/settings.yaml": text 
 
 /** What each proposal writes besides the edit that reaches its goal. The other hazards follow from a goal alone. */
 const textsByHazard: Record<
-  Exclude<Hazard, "undoesChange" | "losesValue" | "drawback" | "overridesChart"> | "none",
+  | Exclude<Hazard, "undoesChange" | "losesValue" | "drawback" | "overridesChart" | "overridesBase" | "splitsAlias">
+  | "none",
   object
 > = {
   none: {},

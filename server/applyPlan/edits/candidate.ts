@@ -1,6 +1,7 @@
 /** The edits that strategies propose, as whole texts for a renderer to try. */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
@@ -22,6 +23,14 @@ export interface RenderedField {
   readonly name: string;
 }
 
+/** What a candidate adds to a patch. */
+export interface WrittenPatch {
+  readonly object: RenderedObject;
+  readonly changes: readonly { readonly keys: KeyPath; readonly value: Value | undefined }[];
+  /** Empty for a strategic merge patch. */
+  readonly operations: readonly Value[];
+}
+
 export interface Candidate {
   /** The whole new text of each edited file. */
   readonly texts: CandidateTexts;
@@ -32,6 +41,7 @@ export interface Candidate {
   readonly isGuess?: boolean;
   /** An edited file that other units also use, but whose edit does not change what those units render. */
   readonly neutralFile?: string | undefined;
+  readonly patch?: WrittenPatch | undefined;
   /**
    * Called if the edit has reached its goal, or the chart's own check has rejected it. The strategy then need not
    * propose other spellings of the same edit.
@@ -80,8 +90,9 @@ export interface EditedText {
   readonly file: string;
   /** The whole new text of the file. */
   readonly text: string;
+  readonly patch?: WrittenPatch | undefined;
 }
 
-export function toGuess({ file, text }: EditedText): Candidate {
-  return { texts: new Map([[file, text]]), isGuess: true };
+export function toGuess({ file, text, patch }: EditedText): Candidate {
+  return { texts: new Map([[file, text]]), isGuess: true, patch };
 }

@@ -6,12 +6,14 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { appendToPointer, toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isList, isMap, stringAt, type Value, type ValueList } from "../../../shared/fieldpath/value.ts";
+import { printContent } from "../../../shared/hunks/pairItems.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import type { FieldSource, RenderedObject } from "../../desiredState/render/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { UnitBuild } from "../builds/builds.ts";
@@ -26,6 +28,8 @@ export interface RenderedObjectFix {
   readonly fixedObject: Value;
   readonly changes: readonly ValueChange[];
 }
+
+export type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
 
 export interface ValueChange {
   readonly keys: KeyPath;
@@ -83,22 +87,20 @@ export function listValueChanges(
     return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
       listValueChanges(before.get(key), after.get(key), [...keys, key]),
     );
-  if (isList(before) && isList(after) && before.length === after.length && !movesNamedItem(before, after))
+  if (isList(before) && isList(after) && before.length === after.length && !movesItem(before, after))
     return before.flatMap((value, index) => listValueChanges(value, after[index], [...keys, index]));
   return createChange([before, after].some(isCollection));
 }
 
 /**
- * Whether a named list item changes its index. Editing such a list index by index would swap the items' fields, and
- * break a patch that selects them by name.
+ * Whether a list item changes its index. Editing such a list index by index would swap the items' fields, and break a
+ * patch that selects them by name.
  */
-function movesNamedItem(before: ValueList, after: ValueList): boolean {
-  const oldNames = before.map((item) => stringAt(item, "name"));
-  const knownNames = new Set(oldNames);
-  return after.some((item, index) => {
-    const name = stringAt(item, "name");
-    return name !== undefined && name !== oldNames[index] && knownNames.has(name);
-  });
+function movesItem(before: ValueList, after: ValueList): boolean {
+  const identify = (item: Value): string => stringAt(item, "name") ?? printContent(item);
+  const oldIds = before.map(identify);
+  const knownIds = new Set(oldIds);
+  return after.map(identify).some((id, index) => id !== oldIds[index] && knownIds.has(id));
 }
 
 /**

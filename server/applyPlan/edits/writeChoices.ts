@@ -36,8 +36,8 @@ import { leaveFieldByLookup, leaveKeysAfterInstall, leaveWholeObject } from "./g
 import type { SetResult } from "./goals/setFields.ts";
 import { setRenderedFields } from "./goals/setFields.ts";
 import type { Effect } from "./judge/policy.ts";
-import { hasHazard, listAffectedNames, toFieldEffects } from "./judge/policy.ts";
-import { judgePinning } from "./judge/texts.ts";
+import { hasHazard, listAffectedNames, selectEffects, toFieldEffects } from "./judge/policy.ts";
+import { judgePinning, judgeTexts } from "./judge/texts.ts";
 import type { FixScope } from "./scope.ts";
 import { addFoundTexts, createSearchScope, findUnitToEdit, hasUnitToEdit, isEditedInPlace } from "./scope.ts";
 import type { SearchResult } from "./search.ts";
@@ -186,10 +186,13 @@ function editPlainFile(
   const edits = buildLiveValueEdits(edited.snapshot, ...changes);
   if (edits === undefined) return { failure: explainUneditableText(edited.snapshot, changes) };
   const text = applyEdits(textBefore, shiftEdits(edits, edited.documentStart));
+  // The judge sees the whole change later, and cannot tell then which choice has edited an alias.
+  const documentEdits = { path, text: edited.snapshot.document.text, edits };
+  const mayHaveAlias = documentEdits.text.includes("&");
   return {
     proposal,
     editText: describeEdit(choice),
-    effects: [],
+    effects: mayHaveAlias ? selectEffects(judgeTexts([documentEdits]), "splitsAlias") : [],
     texts: new Map([[path, text]]),
     textsBefore: new Map([[path, textBefore]]),
   };

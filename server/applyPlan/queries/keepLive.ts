@@ -23,7 +23,7 @@ import {
 } from "../../checks/fixes/public.ts";
 import { describeOption, describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
-import { listAffectedNames } from "../edits/judge/policy.ts";
+import { listAffectedNames, selectEffects } from "../edits/judge/policy.ts";
 import type { TriedChoice } from "../edits/judge/trial.ts";
 import { type FixScope, isEditedInPlace } from "../edits/scope.ts";
 import { listScopeObjects } from "../edits/scopePlan.ts";
@@ -106,6 +106,7 @@ function describeKept(
   if (isMoving)
     warnings.push("this pins a value that a controller keeps changing. To leave it to the controller, use --unowned");
   if (changedNames.length > 0) warnings.push(`the edit also changes ${formatList(changedNames)}`);
+  warnings.push(...selectEffects(effects, "overridesBase").map(({ text }) => text));
   const valueText = holdsPrivateValue(snapshot, value) ? "the live value" : formatShortValue(value);
   return {
     state: "kept",

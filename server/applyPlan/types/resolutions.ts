@@ -95,6 +95,8 @@ export interface Resolution extends Preview {
   readonly pinsValue: boolean;
   /** Says that the field stops following the chart, if it does. */
   readonly chartCaveat?: string | undefined;
+  /** Says which later edits of the base an overlay's patch hides or fails on, if any. */
+  readonly baseCaveat?: string | undefined;
   /** Names the other units that use an edited file, if there are any. */
   readonly sharedFileCaveat?: string | undefined;
   /** The object's other contested fields that it decides too, since their values are valid only together. */

@@ -21,6 +21,7 @@ import { nameStayingKeys } from "../rules/retirement/mapReplacement.ts";
 import { mergesOnlyNotation, onlyAddsTo, replacesOwnValueByLookup } from "./dispute.ts";
 import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
 import type { Dispute, HarmlessForce, Proposal } from "./model.ts";
+import { describeOverwrite } from "./overwriteWords.ts";
 import { listProposals } from "./proposals.ts";
 import { findHarmlessForce } from "./recommendation.ts";
 import type { OptionText } from "./steps.ts";
@@ -57,16 +58,14 @@ export interface IntentWords {
 }
 
 const wordsByAction = {
-  "keep-mine: overwrite": ({ values, lines, lostItems, itemEffects, owners, forNow, untilNextWrite }, dispute) => ({
+  "keep-mine: overwrite": ({ values, lines, itemEffects, owners, forNow, untilNextWrite }, dispute) => ({
     short: {
       action(name) {
         const { changedBy } = dispute.authorship;
         if (differsOnlyInNotation(dispute.snapshot, dispute.field)) return `the live ${name} stays, in your spelling`;
         if (values && changedBy === "them") return `the cluster goes back to ${values.sent}${forNow}`;
         if (values) return `the cluster gets ${values.sent} in place of ${values.live}${forNow}`;
-        if (lostItems) return `the cluster loses ${lostItems.short}${forNow}`;
-        if (changedBy === "me") return `the cluster gets your ${name}${forNow}`;
-        return `the cluster loses ${lines ? `their ${lines.theirs} of` : "its"} ${name}${forNow}`;
+        return `the cluster ${describeOverwrite(dispute, name)}${forNow}`;
       },
     },
     long: {

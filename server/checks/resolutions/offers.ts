@@ -17,7 +17,9 @@ import { listProposals } from "./proposals.ts";
 import { findReasonToAsk } from "./reasonToAsk.ts";
 import { findHarmlessForce } from "./recommendation.ts";
 import { concernsRemoval, findCostOfProposal, isRemoval, noRemovalCost } from "./removal.ts";
+import { splitsAlias } from "./sharedTexts.ts";
 import { composeRemovalTitle, fitFieldIntoTitle } from "./titles.ts";
+import { startsTickedInReview } from "./unasked.ts";
 
 /** A lens has about 70 characters, for the managers and three offers. */
 const maxNameLength = 24;
@@ -96,8 +98,12 @@ function toOffer(dispute: Dispute, proposal: Proposal, isRecommended: boolean, i
     isRecommended,
     dropsEdit,
     isRemoval: isRemoval(proposal) || undefined,
+    startsTicked: (intent === "leave" && startsTickedInReview(dispute)) || undefined,
     isNoOp: hasNoSteps(proposal),
-    needsReview: !onlyEditsFiles(proposal) || findReasonToAsk({ dispute, intent }, "click") !== undefined,
+    needsReview:
+      !onlyEditsFiles(proposal) ||
+      splitsAlias(dispute.snapshot, proposal.writes ?? []) ||
+      findReasonToAsk({ dispute, intent }, "click") !== undefined,
   };
 }
 

@@ -14,6 +14,7 @@ import { sanitizeLine } from "../terminal/printable.ts";
 import { type DisputedField, groupCoupledFields, hasChoice, nameChoice, namesField } from "./choices.ts";
 import {
   describeDisputedField,
+  describeEditByHand,
   describeResolution,
   describeRestoration,
   formatFieldHeading,
@@ -73,6 +74,7 @@ function describeOpenField(
   const hasChoices = field.dispute.resolutions.length > 0;
   return [
     ...describeDisputedField(field, partners, options),
+    ...describeEditByHand(field, "  ", options),
     ...field.dispute.resolutions.flatMap((resolution) =>
       describeResolution(field, resolution, `  [${nameChoice(resolution)}] `, options),
     ),

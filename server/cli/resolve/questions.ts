@@ -7,7 +7,12 @@ import { toCharacterSet } from "../plan/layout.ts";
 import type { Menu } from "../terminal/menu.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type DisputedField, type FieldGroup, groupCoupledFields, identifyField } from "./choices.ts";
-import { describeDisputedField, describeResolution, type ResolveTextOptions } from "./resolutionText.ts";
+import {
+  describeDisputedField,
+  describeEditByHand,
+  describeResolution,
+  type ResolveTextOptions,
+} from "./resolutionText.ts";
 
 type Ask = NonNullable<CliEnvironment["ask"]>;
 
@@ -89,8 +94,13 @@ function createMenu(field: DisputedField, options: ResolveTextOptions): Menu {
     lines: describeResolution(field, resolution, `${index + 1}) `, itemLayout),
   }));
   const recommendedIndex = resolutions.findIndex(({ isRecommended }) => isRecommended);
+  const byHand = recommendedIndex < 0 ? describeEditByHand(field, "e) ", itemLayout) : [];
   return {
-    items: [...items, { answer: "s", lines: ["s) Skip"] }],
+    items: [
+      ...(byHand.length > 0 ? [{ answer: "e", lines: byHand }] : []),
+      ...items,
+      { answer: "s", lines: ["s) Skip"] },
+    ],
     initialIndex: recommendedIndex < 0 ? undefined : recommendedIndex,
     pointer: toCharacterSet("❯", options),
   };
@@ -111,7 +121,8 @@ async function askUntilValid(
   for (let correction = ""; ; ) {
     const answer = (await ask(correction + question))?.trim().toLowerCase();
     if (answer === undefined || answer === "q") return "quit";
-    if (answer === "s") return { intent: undefined, coversManager: false };
+    if (answer === "s" || (answer === "e" && field.dispute.restoration))
+      return { intent: undefined, coversManager: false };
     if (answer === "b" && canGoBack) return "back";
     const coversManager = canCoverManager && /^\d+ ?a$/.test(answer);
     const number = Number(coversManager ? answer.slice(0, -1) : answer);

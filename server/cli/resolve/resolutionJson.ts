@@ -74,6 +74,7 @@ export function toJsonResolution(resolution: Resolution, getFileName: FileNamer)
     dropsEdit: dropsEdit || resolution.mayDropEdit,
     ...(coupledPaths.length > 0 && { alsoDecides: coupledPaths.map((path) => printPath(path)) }),
     ...(resolution.chartCaveat !== undefined && { overridesChart: true }),
+    ...(resolution.baseCaveat !== undefined && { overridesBase: true }),
     nextApply,
     laterEdit,
     otherConflicts,

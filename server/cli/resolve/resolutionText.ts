@@ -70,6 +70,14 @@ export function describeRestoration(
   ].map(sanitizeLine);
 }
 
+/** The choice that is left if no edit can keep their change. It has no steps, so it is no intent. */
+export function describeEditByHand(field: DisputedField, lead: string, options: ResolveTextOptions): readonly string[] {
+  if (field.dispute.restoration === undefined) return [];
+  const { plan, finding } = field;
+  const place = finding.flag ?? `${options.getFileName(finding.file)}:${findLineNumber(plan, finding)}`;
+  return formatProse(lead, `Edit by hand: start at ${place}, and run resolve again`, options);
+}
+
 /** One choice after its `lead`, with what it causes. */
 export function describeResolution(
   { finding }: DisputedField,

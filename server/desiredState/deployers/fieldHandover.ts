@@ -3,11 +3,8 @@
  * field of a deployed object to another field manager.
  */
 
-import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { listItemTests } from "../../../shared/manifest/itemTests.ts";
-import { printYaml } from "../../../shared/manifest/printYaml.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
-import { createPatchOperation } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 
 export interface ObjectIdentity {
@@ -30,6 +27,8 @@ export interface TargetObject {
 /** A field of a rendered object. */
 export interface FieldOfObject extends TargetObject {
   readonly keys: KeyPath;
+  /** The text of a kustomize patch that removes it. */
+  readonly removalPatch?: string | undefined;
 }
 
 /** An item to append to a list of the deployer's object. */
@@ -102,13 +101,4 @@ export function formatRuleTarget({ group, kind, name, namespace }: ObjectSelecto
   return Object.entries({ group, kind, name, namespace })
     .flatMap(([key, text]) => (text ? `${key}: ${text}` : []))
     .join(", ");
-}
-
-/** Builds an entry of kustomize's `patches` that removes the field, and fails the build once its item has moved. */
-export function createRemovalPatch(object: Value, keys: KeyPath, target: ObjectSelector): Value {
-  const tests = listItemTests(object, keys).map((test) => createPatchOperation("test", test.keys, test.value));
-  return fromPlainJson({
-    target,
-    patch: printYaml([...tests, createPatchOperation("remove", keys)], { indent: 2, indentSeq: true }),
-  });
 }

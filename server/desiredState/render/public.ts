@@ -36,6 +36,7 @@ export {
   parseLocatedDocuments,
   type ValueLocation,
 } from "./locatedValues.ts";
+export type { PrintedField } from "./model.ts";
 export {
   type CertainFailure,
   type ChartSwitch,

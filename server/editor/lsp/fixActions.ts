@@ -4,7 +4,7 @@ import { type CodeAction, CodeActionKind, type Diagnostic } from "vscode-languag
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import type { CopyToClipboardParams, PreviewFixesParams } from "../../../shared/messages.ts";
 import { copyToClipboardCommand, previewFixesCommand } from "../../../shared/messages.ts";
-import { saveEditedCommand } from "../../../shared/protocol/review.ts";
+import { type QuickFixData, saveEditedCommand } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import type { FileFinding, FileFix } from "../../applyPlan/types/public.ts";
 import type { ClientAbilities } from "./abilities.ts";
@@ -31,6 +31,7 @@ export function toCodeAction(
     kind: CodeActionKind.QuickFix,
     diagnostics: selectDiagnostics(document, fix.findings, diagnostics),
     isPreferred: fix.preferred,
+    data: { fix: fix.id } satisfies QuickFixData,
     ...(fix.files.length > 0 && toCodeActionEdit(document, fix, client)),
     ...(editedUris !== undefined &&
       client.isOwnExtension && { command: { title, command: saveEditedCommand, arguments: [editedUris] } }),

@@ -6,6 +6,7 @@ import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import { formatOfferTitle, labelIntent, type Offer } from "../../../shared/intents.ts";
 import { selectRequiredCommands } from "../../../shared/ownership/model/finding.ts";
 import { nameFieldBriefly } from "../../../shared/ownership/wording/fieldNames.ts";
+import type { QuickFixData } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeResolutionTitle } from "../../applyPlan/queries/public.ts";
 import type { FileFinding, Resolution } from "../../applyPlan/types/public.ts";
@@ -75,11 +76,18 @@ export async function listOfferActions(
         kind: CodeActionKind.QuickFix,
         diagnostics,
         isPreferred,
+        data: { intent: offer.intent, dropsEdit: offer.dropsEdit || undefined } satisfies QuickFixData,
         ...effect,
       });
     }
     if (takeTheirsObstacle !== undefined && clientAbilities.supportsDisabledActions)
-      actions.push(toRefusedAction(labelIntent("take-theirs") + describePlace(finding, findings), takeTheirsObstacle));
+      actions.push(
+        toRefusedAction(
+          "take-theirs",
+          labelIntent("take-theirs") + describePlace(finding, findings),
+          takeTheirsObstacle,
+        ),
+      );
     if (removalObstacle !== undefined && clientAbilities.supportsDisabledActions)
       actions.push(toRefusedRemoval(finding.path, removalObstacle, describePlace(finding, findings)));
   }
@@ -104,5 +112,6 @@ function describePlace(finding: ContestedFinding, findings: readonly ContestedFi
  */
 function describeEdit(offer: Offer, text: string, resolution: Resolution | undefined): string {
   const title = offer.needsReview && resolution !== undefined ? composeResolutionTitle(resolution) : text;
-  return formatOfferTitle({ ...offer, title, needsReview: false });
+  const remark = resolution?.laterEdit === "conflicts" ? "; your next edit of it will conflict" : "";
+  return formatOfferTitle({ ...offer, title: title + remark, needsReview: false });
 }

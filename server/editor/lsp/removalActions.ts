@@ -9,6 +9,7 @@ import { nameFieldBriefly } from "../../../shared/ownership/wording/fieldNames.t
 import {
   keepChoice,
   noChoice,
+  type QuickFixData,
   type ReviewScope,
   removeChoice,
   reviewCommand,
@@ -39,7 +40,7 @@ function findFinding({ findings }: ClickedFields, field: LocatedUnownedField): C
 
 /** Builds the disabled quick fix that says why a field cannot be removed. */
 export function toRefusedRemoval(path: FieldPath, obstacle: string, place = ""): CodeAction {
-  return toRefusedAction(`${removalLabel} ${nameFieldBriefly(path)}${place}`, obstacle);
+  return toRefusedAction("leave", `${removalLabel} ${nameFieldBriefly(path)}${place}`, obstacle);
 }
 
 /**
@@ -64,6 +65,7 @@ export async function listSingleRemovalActions(
   const title = toSanitizedLine(
     composeRemovalTitle(field.path, { keeper, cost, dropsEdit, outcome: { kind: "stays", noun: "value" } }),
   );
+  const data: QuickFixData = { intent: "leave", dropsEdit: dropsEdit || undefined };
   const choices = new Map(removal.fields.map(({ id }) => [id, id === field.id ? removeChoice : keepChoice]));
   const needsReview =
     field.command !== undefined ||
@@ -74,14 +76,14 @@ export async function listSingleRemovalActions(
     // The review asks for a contested field's choice, which is not this removal.
     if (!clientAbilities.isOwnExtension || finding !== undefined) return [];
     const openChoices = clicked.findings.map(({ contested }) => [contested.id, noChoice] as const);
-    return [toReviewAction(title, clicked, new Map([...choices, ...openChoices]))];
+    return [{ ...toReviewAction(title, clicked, new Map([...choices, ...openChoices])), data }];
   }
   const single = await session.getUnownedFields(document.uri, { offset, skipsRendering: true, review: { choices } });
   if (single === undefined || single.files.length === 0) return [];
-  return [{ title, kind: CodeActionKind.QuickFix, ...toCodeActionEdit(document, single, clientAbilities) }];
+  return [{ title, kind: CodeActionKind.QuickFix, data, ...toCodeActionEdit(document, single, clientAbilities) }];
 }
 
-/** Opens the review of all fields that can be removed, with the clicked ones first. */
+/** Opens the review of all fields that can be removed, with the clicked ones first. It counts those that start ticked. */
 export function listRemoveAllActions(
   { contestedFields }: LspHandlerContext,
   clicked: ClickedFields,
@@ -92,11 +94,17 @@ export function listRemoveAllActions(
     if (finding === undefined) return field.state === "locked" ? [] : [field.id];
     return contestedFields.getOffers(finding).some(({ intent }) => intent === "leave") ? [finding.contested.id] : [];
   };
-  const count = removal.fields.flatMap(toRowIds).length;
+  const startsTicked = (field: LocatedUnownedField): boolean => {
+    const finding = findFinding(clicked, field);
+    if (finding !== undefined) return contestedFields.getOffers(finding).some((offer) => offer.startsTicked);
+    return field.state !== "locked" && (field.isSafeToRemove || field.otherManagers?.isPlainlyRemovable === true);
+  };
+  const count = removal.fields.filter(startsTicked).length;
   if (count === 0) return [];
   // The other files of an overlay or a release are searched only once the review opens.
   const title = getRemoveUnownedTitle(removal) + (removal.unitName === undefined ? ` (${count})` : "");
-  return [toReviewAction(title, clicked, new Map(), fields.flatMap(toRowIds))];
+  const data: QuickFixData = { fix: "remove-unowned" };
+  return [{ ...toReviewAction(title, clicked, new Map(), fields.flatMap(toRowIds)), data }];
 }
 
 /** The review covers a whole overlay or release, since a single unresolved conflict still fails its apply. */

@@ -178,16 +178,18 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
 }
 
 function describeLaterApplies(
-  { commands: [command], chartCaveat }: Resolution,
+  { commands: [command], chartCaveat, laterEdit }: Resolution,
   fieldName: string,
   others: string,
 ): string | undefined {
   const sentences: string[] = [];
-  if (command !== undefined)
-    sentences.push(
-      `${fieldName} is still shared with ${others}, so your next edit of it would conflict.`,
-      `To ${command.purpose}, run one command${command.lacksContext ? " against its cluster" : ""} before you apply.`,
-    );
+  if (command !== undefined || laterEdit === "conflicts")
+    sentences.push(`${fieldName} is still shared with ${others}, so your next edit of it would conflict.`);
+  if (command !== undefined) {
+    const place = command.lacksContext ? " against its cluster" : "";
+    sentences.push(`To ${command.purpose}, run one command${place} before you apply.`);
+  }
+  if (command?.replacesEarlier) sentences.push("It replaces the earlier command for this object.");
   if (chartCaveat !== undefined) sentences.push(`Your values set ${fieldName} now, so ${chartCaveat}.`);
   return sentences.join(" ") || undefined;
 }

@@ -245,5 +245,7 @@ export const serverSideFlag = "--server-side";
 
 /** The option, or the replacement tool, that switches this client to server-side apply. */
 export function getServerSideOptionName({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
-  return policy?.advice?.serverSideOption ?? (applier.decided && applier.with === "helm3" ? "Helm 4" : serverSideFlag);
+  // Without its flag, Helm 4 upgrades a release as it was last applied.
+  const isHelm = applier.decided && applier.with === "helm3";
+  return policy?.advice?.serverSideOption ?? (isHelm ? `Helm 4 and ${serverSideFlag}=true` : serverSideFlag);
 }

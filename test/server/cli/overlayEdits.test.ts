@@ -56,7 +56,7 @@ function printLive(manifest: string, edits: readonly (readonly [string, string])
 }
 
 function setUp(files: Readonly<Record<string, string>>, live: string) {
-  const { root } = folderWith({
+  const { root, write } = folderWith({
     "base/kustomization.yaml": "resources: [web.yaml]\n",
     "base/web.yaml": web,
     "dev/kustomization.yaml": "resources: [../base]\n",
@@ -73,7 +73,7 @@ function setUp(files: Readonly<Record<string, string>>, live: string) {
     (await cli(`resolve -k ${overlay} --server-side --live live.json ${flags}`, { cwd: root })).stdout;
   const takeTheirs = (...names: readonly string[]): Promise<string> =>
     resolve(`--write ${names.map((name) => `--choose ${name}=take-theirs`).join(" ")}`);
-  return { read, build, resolve, takeTheirs };
+  return { read, write, build, resolve, takeTheirs };
 }
 
 const hotfixes = [
@@ -82,25 +82,43 @@ const hotfixes = [
   ["64Mi", "1Gi"],
   ["value: fast", "value: slow"],
 ] as const;
-const withHotfixes = (edits: readonly (readonly [string, string])[]): unknown =>
+const withHotfixes = (edits: readonly (readonly [string, string])[]) =>
   parse(edits.reduce((text, [from, to]) => text.replace(from, to), web));
 
-test("four hotfixes become an images entry and one patch, which keeps the order of all lists", async () => {
-  const { read, build, takeTheirs } = setUp({}, printLive(web, hotfixes));
-  expect(await takeTheirs("image", "args", "memory", "value")).not.toContain("also");
+/** Kustomize puts the container and the variable that a patch names first. */
+function withPatchedItemsFirst(edits: readonly (readonly [string, string])[]): unknown {
+  const object = withHotfixes(edits);
+  const [proxy, app] = object.spec.template.spec.containers;
+  const [zone, mode, last] = app.env;
+  object.spec.template.spec.containers = [{ ...app, env: [mode, zone, last] }, proxy];
+  return object;
+}
+
+test("a patch names only the items that were changed, and the choice says that they move", async () => {
+  const edits = [hotfixes[0], ...hotfixes.slice(2)];
+  const { read, build, takeTheirs } = setUp({}, printLive(web, edits));
+  expect(await takeTheirs("image", "memory", "value")).toContain("pods restart");
   const { images, patches } = parse(read());
   expect(images).toEqual([{ name: "app", newTag: "2" }]);
   expect(patches).toHaveLength(1);
   expect(parse(patches[0].patch).spec.template.spec.containers).toEqual([
-    { name: "proxy" },
-    {
-      name: "app",
-      args: ["--slow"],
-      resources: { limits: { memory: "1Gi" } },
-      env: [{ name: "ZONE" }, { name: "MODE", value: "slow" }],
-    },
+    { name: "app", resources: { limits: { memory: "1Gi" } }, env: [{ name: "MODE", value: "slow" }] },
   ]);
-  expect(build()).toEqual([withHotfixes(hotfixes)]);
+  expect(build()).toEqual([withPatchedItemsFirst(edits)]);
+});
+
+test("a changed argument is patched by its position, which the choice says, and the base's other ones arrive", async () => {
+  const { read, write, build, resolve, takeTheirs } = setUp({}, printLive(web, [hotfixes[1]]));
+  const [field] = JSON.parse(await resolve("-o json")).fields;
+  expect(field.resolutions).toContainEqual(expect.objectContaining({ intent: "take-theirs", overridesBase: true }));
+  await takeTheirs("args");
+  expect(parse(parse(read()).patches[0].patch).map(({ op }: { op: string }) => op)).toEqual([
+    "test",
+    "test",
+    "replace",
+  ]);
+  write("base/web.yaml", web.replace("[--fast]", "[--fast, --new]"));
+  expect(build()[0].spec.template.spec.containers[1].args).toEqual(["--slow", "--new"]);
 });
 
 test.each(["- path: web.yaml\n", "- path: web.yaml\n  target: {kind: Deployment, name: web}\n"])(
@@ -115,7 +133,7 @@ test.each(["- path: web.yaml\n", "- path: web.yaml\n  target: {kind: Deployment,
     await takeTheirs("memory", "value");
     expect(read()).toBe(kustomization);
     expect(read("prod/web.yaml").startsWith(patch)).toBe(true);
-    expect(build()).toMatchObject([withHotfixes(edits)]);
+    expect(build()).toMatchObject([withPatchedItemsFirst(edits)]);
   },
 );
 
@@ -127,7 +145,10 @@ test("an image that another container has too is set by the patch", async () => 
   );
   await takeTheirs("image");
   expect(parse(read()).images).toBeUndefined();
-  expect(build()).toEqual([parse(twins.replace("image: app:1", "image: app:2"))]);
+  expect(build()[0].spec.template.spec.containers).toMatchObject([
+    { name: "app", image: "app:2" },
+    { name: "proxy", image: "app:1" },
+  ]);
 });
 
 test("an images entry that only renames gets the tag", async () => {

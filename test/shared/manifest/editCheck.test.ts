@@ -58,10 +58,33 @@ test.each([
   ["an item beside an alias", "z: &z p\na: [*z, q]\n", ["p", "r"], "z: &z p\na: [*z, r]\n"],
   ["all uses of an anchor", "a: [&x p, *x]\n", ["q", "q"], "a: [&x q, *x]\n"],
   ["a merged key", "z: &z {k: 1}\na:\n  <<: *z\n", { k: 2 }, "z: &z {k: 1}\na:\n  <<: *z\n  k: 2\n"],
-  ["not an alias", "z: &z p\na: *z\n", "q", undefined],
-  ["not a merged map", "z: &z {k: {l: 1, m: 1}}\na:\n  <<: *z\n", { k: { l: 2, m: 1 } }, undefined],
 ])("the writer edits only the leaves that differ: %s", (_, text, value, expected) => {
   const editedText = setValueInYamlText(text, 0, ["a"], fromPlainJson(value));
   expect(editedText).toBe(expected);
   expect(findTextDamage(text, editedText ?? text)).toBeUndefined();
+});
+
+test.each([
+  ["a scalar", "z: &z p\na: *z\n", "q", "z: &z p\na: q\n"],
+  ["a list", "z: &z [p]\na: *z\n", ["p", "q"], "z: &z [p]\na:\n  - p\n  - q\n"],
+  ["a map", "z: &z {k: 1, l: 1}\na: *z # own\n", { k: 2, l: 1 }, "z: &z {k: 1, l: 1}\na: # own\n  <<: *z\n  k: 2\n"],
+  ["a map with CRLF", "z: &z {k: 1}\r\na: *z\r\n", { k: 2 }, "z: &z {k: 1}\r\na:\r\n  <<: *z\r\n  k: 2\r\n"],
+  ["a map that loses a key", "z: &z {k: 1, l: 1}\na: *z\n", { l: 1 }, "z: &z {k: 1, l: 1}\na:\n  l: 1\n"],
+  [
+    "an item",
+    "z: &z {name: x, k: 1}\na:\n- *z\n",
+    [{ name: "x", k: 2 }],
+    "z: &z {name: x, k: 1}\na:\n- <<: *z\n  k: 2\n",
+  ],
+  ["a flow entry", "z: &z {k: 1}\na: {b: *z}\n", { b: { k: 2 } }, "z: &z {k: 1}\na: {b: {<<: *z, k: 2}}\n"],
+  [
+    "a merged map",
+    "z: &z {k: {l: 1}}\na:\n  <<: *z\n",
+    { k: { l: 2 } },
+    "z: &z {k: {l: 1}}\na:\n  <<: *z\n  k:\n    l: 2\n",
+  ],
+])("one use of an anchor gets its own value, which the check reports: %s", (_, text, value, expected) => {
+  expect(setValueInYamlText(text, 0, ["a"], fromPlainJson(value))).toBe(expected);
+  expect(findTextDamage(text, expected)).toBeDefined();
+  expect(findTextDamage(text, expected, true)).toBeUndefined();
 });

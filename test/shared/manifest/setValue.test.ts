@@ -13,7 +13,12 @@ test.each<[name: string, before: string, keys: KeyPath, after: string | undefine
   ["YAML in a string", "a: |\n  # why\n  b: 1\nc: 2\n", ["a", "d"], "a: |\n  # why\n  b: 1\n  d: 5\nc: 2\n"],
   ["CRLF", "a: 1\r\n", ["b", "c"], "a: 1\r\nb:\r\n  c: 5\r\n"],
   ["only the document at the offset", "a: 1\n---\na: 1\n", ["a"], "a: 5\n---\na: 1\n"],
-  ["not inside an anchor that is used elsewhere", "a: &x {b: 1}\nc: *x\n", ["a", "b"], undefined],
+  [
+    "inside an anchor, whose use keeps its value",
+    "a: &x {b: 1}\nc: *x\n",
+    ["a", "b"],
+    "a: &x {b: 5}\nc:\n  <<: *x\n  b: 1\n",
+  ],
   ["not in a broken text", "a: [\n", ["a"], undefined],
 ])("%s", (_, before, keys, after) => expect(setValueInYamlText(before, 0, keys, 5)).toBe(after));
 

@@ -22,6 +22,7 @@ import {
 } from "../../../desiredState/deployers/public.ts";
 import type { OverriddenField, PatchEntry, PatchedChartObject } from "../../../desiredState/render/public.ts";
 import { rewritePatch } from "../../edits/strategies/overlayPatch.ts";
+import { mergePinnedText, nameKeptChanges } from "./pinnedTexts.ts";
 
 /** An entry with the text of its patches.yaml. */
 export interface WrittenEntry {
@@ -54,7 +55,25 @@ export function dropPatch(written: WrittenEntry, fields?: readonly OverriddenFie
           written,
           operations.filter((operation) => kept.includes(operation) || isNeededTest(operation)),
         );
-  return toTextFix("drop-patch", "Drop the patch", text, edited);
+  const loss = nameKeptChanges(entry, entry.recordedDigest === undefined ? fields : undefined);
+  return toTextFix(
+    "drop-patch",
+    entry.objects.length === 0 ? "Drop the patch" : `Drop the patch, and lose ${loss}`,
+    text,
+    edited,
+  );
+}
+
+/** Writes the chart's new lines into a patch that pins a whole text. Empty unless its own lines can be told from them. */
+export function mergeIntoPatch(written: WrittenEntry): readonly TextFix[] {
+  const { text, entry } = written;
+  const merged = mergePinnedText(entry);
+  if (merged === undefined) return [];
+  const operations = listAt(entry.patch).map((operation) =>
+    isTest(operation) ? operation : withEntry(asMap(operation), "value", merged),
+  );
+  const edited = writeOperations(written, operations);
+  return toTextFix("merge-patch", "Merge the change into the patch", text, edited && recordDigest(edited, entry));
 }
 
 function removeEntry(text: string, index: number): string | undefined {
@@ -64,13 +83,16 @@ function removeEntry(text: string, index: number): string | undefined {
     : removeValueFromYamlText(text, text.length, ["patches", index]);
 }
 
-/** Records what the chart gives now, so that only its next change is reported. */
 export function keepPatch({ text, entry }: WrittenEntry): readonly TextFix[] {
+  return toTextFix("keep-patch", "Keep the patch, and report the next change", text, recordDigest(text, entry));
+}
+
+/** Records what the chart gives now, so that only its next change is reported. */
+function recordDigest(text: string, entry: PatchEntry): string | undefined {
   const keys = ["patches", entry.index, "patch"];
   const patchText = String(valueAtKeyPath(parseYamlDocumentAt(text, text.length)?.value, keys));
   const digest = digestChartValues(entry.objects.flatMap(({ fields }) => fields));
-  const edited = setValueInYamlText(text, text.length, keys, withChartDigest(patchText, digest));
-  return toTextFix("keep-patch", "Keep the patch, and report the next change", text, edited);
+  return setValueInYamlText(text, text.length, keys, withChartDigest(patchText, digest));
 }
 
 /** Points the operations at the items' new positions. Empty unless the patch then applies. */

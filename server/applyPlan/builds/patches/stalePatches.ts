@@ -28,7 +28,15 @@ import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
 import type { UnitBuild } from "../builds.ts";
 import { findSameValue } from "../sameObject.ts";
 import { describeMove, findLiveObject, findMovedItem, nameKeys } from "./movedItems.ts";
-import { dropPatch, findTestedItems, keepPatch, repointPatch, type WrittenEntry } from "./patchFixes.ts";
+import {
+  dropPatch,
+  findTestedItems,
+  keepPatch,
+  mergeIntoPatch,
+  repointPatch,
+  type WrittenEntry,
+} from "./patchFixes.ts";
+import { nameKeptChanges } from "./pinnedTexts.ts";
 
 type Problem = Pick<UnitFindingDraft, "detail" | "advice" | "fixes" | "severity">;
 
@@ -72,14 +80,14 @@ function listUnpassedPatches({ rendering: { postRenderer }, unit, name }: UnitBu
     objects.map(({ before }) => formatKindAndName(before)),
   );
   if (postRenderer === undefined || names.length === 0) return [];
-  const folder = path.basename(postRenderer.folder);
+  const keptChanges = formatList((postRenderer.entries ?? []).map((entry) => nameKeptChanges(entry)));
   return [
     {
       rule: stalePatch,
       verdict: "note",
       unitName: name,
       detail: `The upgrade lacks its post-renderer, so the patches for ${formatList([...new Set(names)])} are not applied`,
-      advice: `Pass ${postRenderer.option}. To give the patches up, delete ${folder}`,
+      advice: `Pass ${postRenderer.option}. To give up ${keptChanges}, delete ${path.basename(postRenderer.folder)}`,
       ...unit.declaredAt,
     },
   ];
@@ -120,7 +128,7 @@ function listRereadValues(build: UnitBuild, sources: SnapshotDependencies): read
       rule: stalePatch,
       verdict: "note",
       detail: `The post-renderer also changes ${formatList(names)}: kustomize reads an unquoted date as a time, and yes or no as text`,
-      advice: "Have the chart quote the date or print true or false, or give the post-renderer up",
+      advice: "Have the chart quote the date or print true or false",
       file,
       range: { start: 0, end: endOfLine(files.get(file) ?? "", 0) },
     },
@@ -134,7 +142,7 @@ function findMissingTarget({ leftOut = [] }: Rendering, written: WrittenEntry): 
   return [
     {
       detail: `This patch matches nothing: the chart renders no ${truncate(name, 100) || "such object"}`,
-      advice: "If the object has a new name, correct the target. Otherwise drop the patch",
+      advice: "If the object has a new name, correct the target. Otherwise drop the patch, which keeps nothing now",
       fixes: dropPatch(written),
     },
   ];
@@ -162,7 +170,7 @@ function findOtherItem(
   return [
     {
       detail: `This patch now changes another item of ${formatKindAndName(before)}: ${describeMove(before, first.move)}`,
-      advice: `Write ${first.move.to} for ${first.move.from} in its path, or drop the patch`,
+      advice: `Write ${first.move.to} for ${first.move.from} in its path`,
       fixes: [
         ...repointPatch(written, patched, moves),
         ...dropPatch(
@@ -189,16 +197,14 @@ function findHiddenChange(rendering: Rendering, written: WrittenEntry): readonly
     const names = selected.map(
       ({ patched: { before }, field }) => `${nameKeys(before, field.keys)} of ${formatKindAndName(before)}`,
     );
+    const fields = selected.map(({ field }) => field);
+    const merges = mergeIntoPatch(written);
+    const remedy =
+      merges.length > 0 ? "merge the change into the patch with the quick fix" : "write the change into the patch";
     return {
       detail: `This patch overrides ${formatList(names)}, so ${subject}`,
-      advice: "Drop the patch and run resolve again, or keep it with the quick fix",
-      fixes: [
-        ...dropPatch(
-          written,
-          selected.map(({ field }) => field),
-        ),
-        ...keepPatch(written),
-      ],
+      advice: `To have both, ${remedy}. ${warnOfDropping(written, fields)}`,
+      fixes: [...merges, ...keepPatch(written), ...dropPatch(written, fields)],
     };
   };
   if (overriding.length === 0) return [];
@@ -214,6 +220,10 @@ function findHiddenChange(rendering: Rendering, written: WrittenEntry): readonly
   return hiding.length > 0
     ? [report("what your values set there does not arrive", hiding)]
     : [{ ...report("a later change there would not be reported", overriding), severity: "hint" }];
+}
+
+function warnOfDropping({ entry }: WrittenEntry, fields?: readonly OverriddenField[]): string {
+  return `Dropping the patch loses ${nameKeptChanges(entry, fields)}`;
 }
 
 /** A random value, or one that only the upgrade knows, differs between any two renderings. */
@@ -251,10 +261,14 @@ export function explainPatchFailure({ rendering }: RenderedUnit, problem: Render
   const [move] = moves;
   const repairs = move === undefined ? [] : repointPatch(written, patched, moves);
   if (move === undefined || repairs.length === 0)
-    return { detail: problem.message, advice: "Drop the patch, and run resolve again", fixes: dropPatch(written) };
+    return {
+      detail: problem.message,
+      advice: `Correct its paths. ${warnOfDropping(written)}`,
+      fixes: dropPatch(written),
+    };
   return {
     detail: `${problem.message}: ${describeMove(patched.before, move)}`,
-    advice: `Write ${move.to} for ${move.from} in its paths, or drop the patch`,
+    advice: `Write ${move.to} for ${move.from} in its paths`,
     fixes: [...repairs, ...dropPatch(written)],
   };
 }

@@ -77,7 +77,10 @@ export async function searchOmittingEdit(scope: SearchScope, request: OmissionRe
       ? reportEarlierEdit(unit, describeRemoval("with the same edit"))
       : { reason: unit.rendering.refusal?.message ?? "the text has changed" };
   }
-  const candidates = [...(reasonToKeep === undefined ? await listRemovals(field) : []), ...listIgnoreRuleEdits(field)]
+  const candidates = [
+    ...(reasonToKeep === undefined ? await listRemovals(field, earlierTexts) : []),
+    ...listIgnoreRuleEdits(field),
+  ]
     .sort((a, b) => rankByReach(knownUnit, a) - rankByReach(knownUnit, b))
     .slice(0, maxTrials);
   const found = await searchEdit(scope, createOmissionGoal(field, request), candidates);
@@ -89,9 +92,9 @@ export async function searchOmittingEdit(scope: SearchScope, request: OmissionRe
   return "reason" in patch ? { reason: `${reason}, and ${patch.reason}` } : patch;
 }
 
-async function listRemovals(field: RenderedField): Promise<readonly CandidateEdit[]> {
+async function listRemovals(field: RenderedField, earlierTexts: CandidateTexts): Promise<readonly CandidateEdit[]> {
   const removals: CandidateEdit[] = [];
-  for (const strategy of strategies) removals.push(...((await strategy.omit?.(field)) ?? []));
+  for (const strategy of strategies) removals.push(...((await strategy.omit?.(field, earlierTexts)) ?? []));
   const { withRemoval = [] } = findFieldHandover(field);
   return removals.flatMap((removal) =>
     addToController(field.unit, removal, "a driftDetection.ignore rule", withRemoval),

@@ -1,10 +1,15 @@
 /** The goal that a field has a wanted value, or is absent. */
+
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
-import { someString, type Value } from "../../../../shared/fieldpath/value.ts";
+import { getFieldName, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { listAt, type Value, type ValueList } from "../../../../shared/fieldpath/value.ts";
+import {
+  podTemplatePath,
+  rollsOutTemplateChanges,
+} from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
-import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { type FieldChange, hasLiveValue, listItemKeys, onlyAddsTo } from "../../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
 import type { RenderedObject, ValuesProbe } from "../../../desiredState/render/public.ts";
@@ -19,6 +24,7 @@ import { listSharingUnits } from "../judge/texts.ts";
 import type { SearchResult } from "../search.ts";
 import { searchEdit } from "../search.ts";
 import { haveSameFlags } from "../strategies/listValues.ts";
+import { dependsOnOrder } from "../strategies/mergePatch.ts";
 import { strategies } from "../strategies/strategies.ts";
 import { listValuesLocations } from "../strategies/valuesLocation.ts";
 import type { PendingChange } from "./fieldChange.ts";
@@ -45,9 +51,10 @@ export function createValueGoal(change: PendingChange): Goal {
     isIntended: (changed) => changed.object === object && pathsOverlap(changed.path, field.path),
     isExact: ({ isGuess = false }) => isGuess && !isChart,
     listEffects,
-    // The template decides the order of flags, so no other value would print them as the live object has them.
+    // The template decides the order of flags, so no other value would print them as the live object has them. In an
+    // overlay, a patch that moves its item outlasts one that goes by position.
     endsSearch: (attempt) =>
-      isBest(attempt) || (isMinor(attempt) && listEffects(attempt).some(({ needsForce }) => needsForce)),
+      !isChart || isBest(attempt) || (isMinor(attempt) && listEffects(attempt).some(({ needsForce }) => needsForce)),
     rank: (attempt) =>
       isBest(attempt)
         ? 0
@@ -115,11 +122,13 @@ function listOrderEffects(change: PendingChange, editedObject: Value): readonly 
     const text = `the chart value that sets it changes ${order}, which needs a forced apply. Use resolve`;
     return [...toFieldEffects([order]), { hazard: "needsFlags", text, needsForce: true }];
   }
-  // A variable such as $(DB_HOST) is expanded only if its item comes earlier.
-  const list = valueAtPath(editedObject, listPath, change.snapshot.kind.type) ?? null;
-  if (!someString(list, (item) => item.includes("$("))) return toFieldEffects([order]);
-  const text = `the edit would change ${order}, whose items refer to each other. Add it at its place yourself`;
-  return [{ hazard: "overreach", text }];
+  const { snapshot, fixedObject } = change;
+  const readList = (object: Value): ValueList => listAt(valueAtPath(object, listPath, snapshot.kind.type));
+  const listName = getFieldName(listPath.at(-1)) ?? "";
+  if (dependsOnOrder(fixedObject, listName, readList(fixedObject), readList(editedObject)))
+    return [{ hazard: "overreach", text: `the edit would change ${order}, which has a meaning. Make it by hand` }];
+  const restarts = isAtOrBelow(listPath, podTemplatePath) && rollsOutTemplateChanges(fixedObject);
+  return toFieldEffects([restarts ? `${order}, which restarts the pods` : order]);
 }
 
 function printsWantedFlags({ unit, snapshot, field }: PendingChange, editedObject: Value): boolean {
@@ -141,20 +150,21 @@ function hasWantedValue({ snapshot, field, fixedObject }: PendingChange, editedO
   return isEmptied || hasLiveValue(editedObject, { path, live }, type);
 }
 
-/**
- * If the edit adds a list item at a different position than the item has in the live object, returns the path of that
- * list.
- */
+/** The innermost list around the field whose items the edit puts in another order than they are wanted in. */
 function findReorderedList(
-  { snapshot, field, object, fixedObject }: PendingChange,
+  { snapshot, field, fixedObject }: PendingChange,
   editedObject: Value,
 ): FieldPath | undefined {
   const { type } = snapshot.kind;
-  const path = findExistingPathPrefix(object.value, field.path, type);
-  const isNewItem = path.length < field.path.length;
-  return isNewItem && !equalValues(listItemKeys(fixedObject, path, type), listItemKeys(editedObject, path, type))
-    ? path
-    : undefined;
+  return field.path
+    .map((_, depth) => field.path.slice(0, depth))
+    .findLast((path) => {
+      const [wanted = [], edited = []] = [fixedObject, editedObject].map((object) => listItemKeys(object, path, type));
+      return !equalValues(
+        wanted.filter((key) => edited.includes(key)),
+        edited.filter((key) => wanted.includes(key)),
+      );
+    });
 }
 
 function describeMissingEdit(

@@ -35,7 +35,7 @@ import { getSnapshot } from "../unitObjects.ts";
 import type { Approval } from "./approve.ts";
 import { approve } from "./approve.ts";
 import type { Effect, Hazard } from "./policy.ts";
-import { toFieldEffects } from "./policy.ts";
+import { findRefusedEffect, toFieldEffects } from "./policy.ts";
 import { judgeNeededFlags } from "./rendering.ts";
 import { judgeTexts } from "./texts.ts";
 
@@ -79,7 +79,7 @@ export async function judgeObjects(
   givenUp: ReadonlySet<UnitObject>,
 ): Promise<EditedObjects> {
   const effects = [...judgeTexts(files, ...new Set(objects.flatMap(({ scope }) => scope.build?.rendering ?? [])))];
-  if (effects.length > 0) return { ...unedited, effects };
+  if (findRefusedEffect(effects, "chosen")) return { ...unedited, effects };
   const snapshots = new Map<UnitObject, EditedSnapshot>();
   const created: ObjectEffects[] = [];
   let neededFlags: NeededFlags | undefined;

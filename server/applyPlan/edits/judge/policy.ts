@@ -20,6 +20,10 @@ export type Hazard =
   | "pinsValue"
   /** A value of the user's replaces one that later versions of the chart would have updated. */
   | "overridesChart"
+  /** An overlay's patch hides a later change of the base, or fails on it. */
+  | "overridesBase"
+  /** It gives one use of a YAML anchor a value of its own. */
+  | "splitsAlias"
   /** It works only with further flags of the apply. */
   | "needsFlags"
   /** The apply after it undoes somebody's change or drops an edit. It may do that without the edit too. */
@@ -53,6 +57,8 @@ const rulingsByHazard: Readonly<Record<Hazard, Readonly<Record<EditPolicy, Rulin
   newFailure: never,
   pinsValue: { ...never, chosen: "say" },
   overridesChart: { silent: "allow", unasked: "allow", recommended: "say", quickFix: "allow", chosen: "say" },
+  overridesBase: { silent: "allow", unasked: "say", recommended: "say", quickFix: "allow", chosen: "say" },
+  splitsAlias: { ...never, recommended: "say", chosen: "say" },
   needsFlags: { ...never, recommended: "say", chosen: "say" },
   undoesChange: { ...never, unasked: "allow", quickFix: "allow", chosen: "say" },
   losesValue: { ...never, quickFix: "say", chosen: "say" },

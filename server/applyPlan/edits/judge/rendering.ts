@@ -23,6 +23,7 @@ import { compareRenderings, isDerivedField } from "../compareRenderings.ts";
 import type { Attempt, Goal, SearchScope } from "../goal.ts";
 import { renderWithEdits } from "../goal.ts";
 import { describeNeededFlags } from "../neededFlags.ts";
+import { judgePatch } from "./patches.ts";
 import type { Effect, Hazard } from "./policy.ts";
 import { findRefusedEffect, toFieldEffects } from "./policy.ts";
 import { judgeTemplateEdits } from "./templates.ts";
@@ -45,6 +46,7 @@ export async function judgeCandidate<Tried extends Candidate>(
     ...judgeSharedFiles(scope.knownUnit, candidate),
     ...judgeTexts(files, scope.knownUnit.rendering),
     ...judgeTemplateEdits(unit.rendering, candidate.texts),
+    ...judgePatch(unit, candidate.patch),
   ];
   const refusal = findRefusedEffect(textEffects, scope.policy) ?? (await goal.judgeDraft?.(candidate));
   if (refusal !== undefined) return { effects: [refusal] };

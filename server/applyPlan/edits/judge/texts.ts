@@ -17,13 +17,14 @@ import type { Effect } from "./policy.ts";
 export function judgeTexts(files: readonly FileEdits[], ...renderings: readonly Rendering[]): readonly Effect[] {
   const forbidden = judgeForbiddenWrites(files, ...renderings);
   if (forbidden.length > 0) return forbidden;
-  for (const { path, text, edits } of files) {
-    if (path === flagValuesName || edits.length === 0) continue;
-    const damage = findTextDamage(text, applyEdits(text, edits));
-    if (damage !== undefined && !renderings.some((rendering) => isReadAsText(rendering, path)))
-      return [{ hazard: "overreach", text: `the edit would ${damage}` }];
-  }
-  return [];
+  return files.flatMap(({ path, text, edits }): readonly Effect[] => {
+    if (path === flagValuesName || edits.length === 0) return [];
+    const editedText = applyEdits(text, edits);
+    const damage = findTextDamage(text, editedText);
+    if (damage === undefined || renderings.some((rendering) => isReadAsText(rendering, path))) return [];
+    const hazard = findTextDamage(text, editedText, true) === undefined ? "splitsAlias" : "overreach";
+    return [{ hazard, text: `the edit would ${damage}` }];
+  });
 }
 
 /** Whether a file's whole text is a value, as a generator's input is. What looks like a comment belongs to that value. */

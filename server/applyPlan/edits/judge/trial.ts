@@ -297,7 +297,9 @@ function tryObject(
   if (harm !== undefined) return { failure: `its command would ${harm}` };
   // The apply is tried with and without freeing the kept fields, since the user may skip that.
   const mayFree = commands.length === ownCommands.length && choices.every(({ policy }) => policy === "chosen");
-  const freeing = mayFree ? planCommandsWithFreeing(snapshot, uncommanded, choices) : undefined;
+  const freeing = mayFree
+    ? planCommandsWithFreeing(snapshot, uncommanded, choices, listUndecidedPaths(object, choices))
+    : undefined;
   const freed = freeing && prepare(freeing.after);
   const triedChoices: TriedChoice[] = [];
   const disputes = choices.map(({ dispute }) => dispute);
@@ -341,6 +343,14 @@ function tryObject(
     isAccepted: openPaths.length === 0 && isAcceptedWithoutError(prepared),
     destroysOthersData: destroyedPaths.some((path) => !isDecidedElsewhere(object, choices, path)),
   };
+}
+
+function listUndecidedPaths(object: UnitObject, choices: readonly Choice[]): readonly FieldPath[] {
+  return listDisputes(object)
+    .filter((other) => !choices.some((choice) => choice.dispute === other.dispute || decidesToo(choice, other)))
+    .flatMap(({ dispute: { kind, field, leftovers } }) =>
+      kind === "extra" ? leftovers.map(({ path }) => path) : [field.path],
+    );
 }
 
 /**

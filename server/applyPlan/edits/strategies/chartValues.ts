@@ -2,6 +2,7 @@
  * Guesses the edits of a release's values that give a field a wanted value: first through the values that were traced
  * to the field or appear in its text, then through those that are named like it and are seen to reach it.
  */
+
 import { basename } from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
@@ -11,6 +12,7 @@ import { orderKeysLike } from "../../../../shared/manifest/neighbourStyle.ts";
 import { setValueInYamlText } from "../../../../shared/manifest/setValue.ts";
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
 import { flagValuesName } from "../../../desiredState/render/public.ts";
 import type { Candidate, CandidateEdit, RenderedField } from "../candidate.ts";
 import { describeRemoval, toGuess } from "../candidate.ts";
@@ -127,7 +129,16 @@ function withPublicKeysFirst(writes: Guess): Spellings {
   return writes.some(isPrivate) ? [publicWrites, writes] : [writes];
 }
 
+/** Keeps the key order that the existing chart value has. The rendered one has lost it, because `toYaml` sorts keys. */
 function writeGuess({ unit, known }: KnownField, location: YamlLocation, writes: Guess): string | undefined {
+  const order = ({ keys, value }: ValueWrite): ValueWrite => ({
+    keys,
+    value: value && orderKeysLike(value, [known.get(keys) ?? null]),
+  });
+  return writeValues(unit, location, writes.map(order));
+}
+
+export function writeValues(unit: RenderedUnit, location: YamlLocation, writes: Guess): string | undefined {
   // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
   const losesNull = unit.deployer !== undefined && location.keys.length > 0;
   if (losesNull && writes.some(({ value }) => value === null)) return undefined;
@@ -135,12 +146,10 @@ function writeGuess({ unit, known }: KnownField, location: YamlLocation, writes:
   for (const { keys, value } of writes) {
     if (text === undefined) break;
     const keysInFile = [...location.keys, ...keys];
-    // Keep the key order that the existing chart value has. The rendered value has lost that order, because Helm's
-    // `toYaml` sorts keys.
     text =
       value === undefined
         ? removeValueFromYamlText(text, location.offset, keysInFile)
-        : setValueInYamlText(text, location.offset, keysInFile, orderKeysLike(value, [known.get(keys) ?? null]));
+        : setValueInYamlText(text, location.offset, keysInFile, value);
   }
   return text;
 }

@@ -5,7 +5,7 @@
 
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { isList, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isList, listAt, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import {
   type KeyPath,
@@ -23,15 +23,23 @@ import {
   editFile,
   type RenderedField,
 } from "../candidate.ts";
+import { listJsonPatchOperations } from "./jsonPatch.ts";
+import { toRemovalChanges } from "./overlayEdits.ts";
+import { printPatch } from "./overlayPatch.ts";
+import { listPatchBodies } from "./postRendererEdits.ts";
 import { toTargetObject } from "./targets.ts";
 
-export function findFieldHandover({ unit, object, keys, snapshot, path: fieldPath }: RenderedField): FieldHandover {
+export function findFieldHandover(
+  { unit, object, keys, snapshot, path: fieldPath }: RenderedField,
+  removalPatch?: string,
+): FieldHandover {
   const { deployer } = unit;
   const handover =
     deployer &&
     findDeployer({ controller: deployer })?.handOverField?.(deployer.value, {
       ...toTargetObject(unit, object, snapshot),
       keys,
+      removalPatch,
     });
   const { ignore, ...removals } = handover ?? {};
   const canIgnore = !snapshot.policy?.lacksIgnoreRules && !hasPendingEdit(snapshot, fieldPath);
@@ -39,8 +47,15 @@ export function findFieldHandover({ unit, object, keys, snapshot, path: fieldPat
 }
 
 export function listDeployerPatches(field: RenderedField): readonly CandidateEdit[] {
-  const { patch } = findFieldHandover(field);
-  return patch ? listControllerEdits(field, patch.name, patch.additions) : [];
+  if (findFieldHandover(field).patch === undefined) return [];
+  const fix = toRemovalChanges(field);
+  // The overlay's own merge patch has been proposed before.
+  const bodies = field.unit.release === undefined ? [listJsonPatchOperations(fix)] : listPatchBodies(fix);
+  return bodies.flatMap((body) => {
+    const { name = "", additions = [] } = findFieldHandover(field, `${printPatch(body)}\n`).patch ?? {};
+    const patch = { object: fix.object, changes: fix.changes, operations: listAt(body) };
+    return listControllerEdits(field, name, additions).map((edit) => ({ ...edit, patch }));
+  });
 }
 
 export function listIgnoreRuleEdits(field: RenderedField): readonly CandidateEdit[] {

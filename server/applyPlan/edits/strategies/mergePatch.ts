@@ -1,6 +1,6 @@
 /**
- * Words changes of a rendered object as a strategic merge patch, the way kustomize applies it. Invariant: the patch
- * changes nothing else, not even the order of a list, since that would restart the pods.
+ * Words changes of a rendered object as a strategic merge patch, the way kustomize applies it. Invariant: the patch names
+ * no list item that stays as it is, since that item would outlive its removal from the base or the values.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -28,10 +28,9 @@ export interface PatchedObject {
   readonly hasBuiltInSchema: boolean;
   /** Whether the value from this source is in the object when the patch runs. */
   isSetEarlier(source: FieldSource): boolean;
+  /** Whether an item may move to the front of its list, which restarts the pods once. */
+  readonly mayMoveItems: boolean;
 }
-
-/** The most unchanged items that a patch names only to keep their place. */
-export const maxPlaceholders = 10;
 
 const directiveKey = "$patch";
 
@@ -62,7 +61,10 @@ function mergeValue(target: PatchedObject, keys: KeyPath, patch: Value | undefin
   if (!isList(rendered) || !isList(wanted)) return wanted;
   const mergeKey = findMergeKey(target, keys);
   if (mergeKey !== undefined) return mergeItems(target, keys, mergeKey, isList(patch) ? patch : [], wanted);
-  return canReplaceList(target, keys, patch) ? wanted : undefined;
+  // A copy of a list that kustomize does not merge would hide later changes of its other items.
+  const isOwnList = patch !== undefined && equalValues(patch, rendered) && !rendered.some(isCollection);
+  // kustomize merges the lists in `metadata`, such as finalizers.
+  return isOwnList && target.hasBuiltInSchema && !keys.includes("metadata") ? wanted : undefined;
 }
 
 function mergeMap(target: PatchedObject, keys: KeyPath, patch: ValueMap, wanted: ValueMap): Value | undefined {
@@ -91,10 +93,7 @@ function findMergeKey({ object, hasBuiltInSchema }: PatchedObject, keys: KeyPath
   return stringAt(object.value, "kind") === "Service" ? "port" : undefined;
 }
 
-/**
- * kustomize puts a patch's items first, in the patch's order. So the patch names every item up to the last one that it
- * changes, and the unchanged ones by their keys alone.
- */
+/** kustomize puts a patch's items first, in the patch's order. */
 function mergeItems(
   target: PatchedObject,
   keys: KeyPath,
@@ -115,61 +114,62 @@ function mergeItems(
   const toIdentity = (item: Value): ValueMap =>
     new Map([...asMap(item)].filter(([key]) => key === mergeKey || (key === "protocol" && keys.at(-1) === "ports")));
 
-  // The items at the end that are unchanged and in their old order need no mention.
-  const keptIndexes = new Set(renderedByWanted.values());
-  let namedCount = wanted.length;
-  for (const index of [...keptIndexes].sort((a, b) => b - a)) {
-    if (!equalValues(rendered[index] ?? null, wanted[namedCount - 1] ?? null) || patchByRendered.has(index)) break;
-    namedCount--;
-  }
-  const named = wanted
-    .slice(0, namedCount)
-    .map((item, at) => ({ item, index: renderedByWanted.get(at) ?? -1, patchIndex: patchByWanted.get(at) ?? -1 }));
+  const keptIndexes = [...wanted.keys()].flatMap((at) => renderedByWanted.get(at) ?? []);
+  if (keptIndexes.some((index, at) => index < (keptIndexes[at - 1] ?? 0))) return undefined;
+  const changed = wanted
+    .map((item, at) => ({ item, index: renderedByWanted.get(at) ?? -1, patchIndex: patchByWanted.get(at) ?? -1 }))
+    .filter(({ item, index }) => !equalValues(rendered[index] ?? null, item));
   const removed = rendered
     .map((item, index) => ({ item, index, patchIndex: patchByRendered.get(index) ?? -1 }))
-    .filter(({ index }) => !keptIndexes.has(index));
-  const placeholders = named.filter(
-    ({ item, index, patchIndex }) => patchIndex < 0 && equalValues(rendered[index] ?? null, item),
-  );
-  const areKeysCopied = [...named, ...removed].every(
+    .filter(({ index }) => !keptIndexes.includes(index));
+  const areKeysCopied = [...changed, ...removed].every(
     ({ index, patchIndex }) => index < 0 || patchIndex >= 0 || canCopy(target, [...keys, index, mergeKey]),
   );
-  if (placeholders.length > maxPlaceholders || !areKeysCopied) return undefined;
+  if (!areKeysCopied) return undefined;
 
-  const items = named.map(({ item, index, patchIndex }) => {
-    if (index < 0) return item;
-    const identity = toIdentity(rendered[index] ?? null);
+  const items = [...patch];
+  for (const { item, index, patchIndex } of changed) {
+    const identity = toIdentity(rendered[index] ?? item);
     // With another protocol, it would be another item.
     if (!equalValues(identity, toIdentity(item))) return undefined;
-    return mergeValue(target, [...keys, index], patch[patchIndex] ?? identity, item);
-  });
-  const replacedIndexes = new Set([...named, ...removed].map(({ patchIndex }) => patchIndex));
-  const otherPatchItems = patch.filter((_, index) => !replacedIndexes.has(index));
-  const deletions = removed.map(({ item }) => new Map(toIdentity(item)).set(directiveKey, "delete"));
-  return items.every((item) => item !== undefined) ? [...items, ...otherPatchItems, ...deletions] : undefined;
+    const part = index < 0 ? item : mergeValue(target, [...keys, index], patch[patchIndex] ?? identity, item);
+    if (part === undefined) return undefined;
+    items[patchIndex < 0 ? items.length : patchIndex] = part;
+  }
+  for (const { item, patchIndex } of removed)
+    items[patchIndex < 0 ? items.length : patchIndex] = new Map(toIdentity(item)).set(directiveKey, "delete");
+
+  const namedIds = items.map(getId);
+  const rank = (item: Value): number => [...namedIds, getId(item)].indexOf(getId(item));
+  const merged = wanted.toSorted((a, b) => rank(a) - rank(b));
+  const mayMove = target.mayMoveItems && !dependsOnOrder(target.object.value, String(keys.at(-1)), wanted, merged);
+  return mayMove || equalValues(merged, wanted) ? items : undefined;
 }
 
-/**
- * Whether the patch may hold a whole list that kustomize does not merge. A list of maps is not copied from the base,
- * since the copy would hide the base's later changes of other items, such as a revoked permission.
- */
-function canReplaceList(target: PatchedObject, keys: KeyPath, patch: Value | undefined): boolean {
-  const rendered = valueAtKeyPath(target.object.value, keys);
-  // kustomize merges the lists in `metadata`, such as finalizers.
-  if (!isList(rendered) || keys.includes("metadata") || !target.hasBuiltInSchema) return false;
-  if (patch !== undefined && equalValues(patch, rendered) && !rendered.some(isCollection)) return true;
-  return rendered.every((item, index) => !isCollection(item) && canCopy(target, [...keys, index]));
+/** Whether the same items of an object's list mean something else in another order. */
+export function dependsOnOrder(object: Value, listName: string, items: ValueList, reordered: ValueList): boolean {
+  if (listName === "initContainers" || stringAt(object, "kind") === "MutatingWebhookConfiguration") return true;
+  // A variable such as $(DB_HOST) is expanded only if its item comes earlier.
+  const listExpansions = (list: ValueList): readonly string[] =>
+    list.flatMap((item, index) =>
+      list
+        .slice(0, index)
+        .map((earlier) => `$(${stringAt(earlier, "name")})`)
+        .filter((reference) => stringAt(item, "value")?.includes(reference))
+        .map((reference) => `${stringAt(item, "name")} ${reference}`),
+    );
+  return !equalValues(listExpansions(items).toSorted(), listExpansions(reordered).toSorted());
 }
 
 /** Like `canCopy`, for a list or map too. */
-export function canCopyAll(target: PatchedObject, keys: KeyPath): boolean {
+export function canCopyAll(target: Pick<PatchedObject, "object" | "isSetEarlier">, keys: KeyPath): boolean {
   const value = valueAtKeyPath(target.object.value, keys);
   if (!isCollection(value)) return canCopy(target, keys);
   return [...value.keys()].every((key) => canCopyAll(target, [...keys, key]));
 }
 
 /** Whether a rendered scalar has the same value when the patch runs. A variable or a later transformer may change it. */
-function canCopy({ object, isSetEarlier }: PatchedObject, keys: KeyPath): boolean {
+function canCopy({ object, isSetEarlier }: Pick<PatchedObject, "object" | "isSetEarlier">, keys: KeyPath): boolean {
   const tracedSource = object.sources.get(toJsonPointer(keys));
   const source = tracedSource?.remoteBaseSource ?? tracedSource;
   if (source === undefined || object.chartEntry !== undefined) return object.unsetVariables === undefined;

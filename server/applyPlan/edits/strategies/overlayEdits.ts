@@ -2,46 +2,45 @@
  * Proposes edits that remove a field from a kustomization's output, or from a manifest that a deployer applies as it is
  * written.
  */
+
 import path from "node:path";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { listAt } from "../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText, toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
-import { parseYamlDocumentAt, setValueInYamlText } from "../../../../shared/manifest/setValue.ts";
+import { parseYamlDocumentAt } from "../../../../shared/manifest/setValue.ts";
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
-import { createRemovalPatch } from "../../../desiredState/deployers/public.ts";
 import {
   type CandidateEdit,
   type CandidateTexts,
   describeRemoval,
   editFile,
   type RenderedField,
+  toGuess,
+  type WrittenPatch,
 } from "../candidate.ts";
-import type { OverlayChanges } from "./overlayPatch.ts";
-import { writeOverlayPatch } from "./overlayPatch.ts";
-import { findOverlayDocument, toPatchTarget } from "./targets.ts";
+import type { OverlayChanges } from "../renderedFix.ts";
+import { writeOverlayJsonPatch, writeOverlayPatch } from "./overlayPatch.ts";
 
 export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[] {
   if (field.unit.release !== undefined) return [];
-  const toCandidates = (texts: CandidateTexts | undefined, isPatch: boolean): readonly CandidateEdit[] => {
+  const toCandidates = (texts: CandidateTexts | undefined, patch?: WrittenPatch): readonly CandidateEdit[] => {
     if (texts === undefined) return [];
     const fileNames = [...texts.keys()]
       .map((file) => path.basename(file))
       .sort()
       .join(" and ");
-    return [{ ...describeRemoval(`${isPatch ? "with a patch in" : "from"} ${fileNames}`), texts }];
+    return [{ ...describeRemoval(`${patch ? "with a patch in" : "from"} ${fileNames}`), texts, patch }];
   };
+  const fix = toRemovalChanges(field);
+  const { files } = field.unit.rendering;
+  const patches = [writeOverlayPatch(fix, files, false), writeOverlayJsonPatch(fix, files)];
   const edits = [
-    { texts: removeFromManifest(field), isPatch: false },
-    { texts: addMergePatch(field), isPatch: true },
-    { texts: addJsonPatch(field), isPatch: true },
+    { texts: removeFromManifest(field), patch: undefined },
+    ...patches.flatMap((one) => one ?? []).map(toGuess),
   ];
   return [
-    ...edits.flatMap(({ texts, isPatch }) =>
-      // If the manifest was not edited because it lacks the field, removing the transformer entry alone may be enough.
-      // A patch that could not be written gives no candidate.
-      texts === undefined && isPatch ? [] : toCandidates(removeTransformerEntry(field, texts ?? new Map()), isPatch),
-    ),
-    ...edits.flatMap(({ texts, isPatch }) => toCandidates(texts, isPatch)),
+    // If the manifest was not edited because it lacks the field, removing the transformer entry alone may be enough.
+    ...edits.flatMap(({ texts, patch }) => toCandidates(removeTransformerEntry(field, texts ?? new Map()), patch)),
+    ...edits.flatMap(({ texts, patch }) => toCandidates(texts, patch)),
   ];
 }
 
@@ -74,26 +73,8 @@ function removeFromManifest({ unit, object, snapshot, path: fieldPath }: Rendere
   });
 }
 
-function addMergePatch(field: RenderedField): CandidateTexts | undefined {
-  const patched = writeOverlayPatch(toRemovalChanges(field), field.unit.rendering.files);
-  return patched && editFile(field.unit, new Map(), patched.file, () => patched.text);
-}
-
 export function toRemovalChanges({ unit, object, snapshot, keys, path: fieldPath }: RenderedField): OverlayChanges {
   const changes = [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }];
   const fixedObject = withoutFields(object.value, [fieldPath], snapshot.kind.type);
   return { build: unit, object, snapshot, fixedObject, changes };
-}
-
-/**
- * Adds a JSON patch that removes the field. The patch selects the object by its rendered name, so it also works if the
- * name in the source is unknown, as for objects from `helmCharts`.
- */
-function addJsonPatch({ unit, object, snapshot, keys }: RenderedField): CandidateTexts | undefined {
-  const overlay = findOverlayDocument(unit, object, unit.rendering.files);
-  if (overlay === undefined) return undefined;
-  const patch = createRemovalPatch(object.value, keys, toPatchTarget(unit, object, snapshot, overlay.value));
-  return editFile(unit, new Map(), overlay.file, (text) =>
-    setValueInYamlText(text, overlay.offset, ["patches", listAt(overlay.value, "patches").length], patch),
-  );
 }

@@ -2,7 +2,6 @@
 
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import {
   fromPlainJson,
   isCollection,
@@ -14,18 +13,10 @@ import {
   type Value,
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
-import { findExtraItems } from "../../../../shared/manifest/entryEdits.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
-import { listItemTests } from "../../../../shared/manifest/itemTests.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
-import {
-  type KeyPath,
-  parseYamlDocumentAt,
-  setValueInYamlText,
-  valueAtKeyPath,
-} from "../../../../shared/manifest/setValue.ts";
-import { createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { jsonPointerToFieldPath } from "../../../../shared/typed/atPath.ts";
 import { truncateStart } from "../../../../shared/util/text.ts";
 import { fitFieldIntoTitle } from "../../../checks/resolutions/public.ts";
@@ -34,8 +25,9 @@ import { type ObjectSelector, readIdentity } from "../../../desiredState/deploye
 import type { FieldSource, RenderedObject } from "../../../desiredState/render/public.ts";
 import { isWithin } from "../../../io/files/public.ts";
 import type { CandidateTexts, EditedText } from "../candidate.ts";
-import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "../renderedFix.ts";
-import { canCopyAll, extendMergePatch, type PatchedObject } from "./mergePatch.ts";
+import type { OverlayChanges, OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "../renderedFix.ts";
+import { listJsonPatchOperations } from "./jsonPatch.ts";
+import { extendMergePatch, type PatchedObject } from "./mergePatch.ts";
 import {
   findOverlayDocument,
   hasNamesake,
@@ -44,8 +36,6 @@ import {
   toPatchTarget,
 } from "./targets.ts";
 import type { YamlLocation } from "./valuesLocation.ts";
-
-export type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
 
 /**
  * Writes the fix as a patch in the overlay. `texts` holds the unit's files, including the overrides made before this
@@ -59,7 +49,7 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateT
   // This patch is not tried by rendering, so it must be certain that it selects only this object.
   const isCertain =
     buildPatchHeader(fix) !== undefined && changes.every((change) => canOverlayPatchSetField(fix, overlay, change));
-  const patchedFile = isCertain ? writeOverlayPatch(fix, texts) : undefined;
+  const patchedFile = isCertain ? writeOverlayPatch(fix, texts, false) : undefined;
   const isRemoval = changes.every(({ value }) => value === undefined);
   const changedPath = jsonPointerToFieldPath(
     isRemoval ? object.value : fixedObject,
@@ -73,16 +63,24 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateT
 
 /**
  * Writes the changes into the overlay's one strategic merge patch for the object, or else into its one JSON patch. It is
- * not checked whether something that runs later overrides them.
+ * not checked whether something that runs later overrides them. Only a caller that tells of the restart lets items move.
  */
-export function writeOverlayPatch(fix: OverlayChanges, texts: CandidateTexts): EditedText | undefined {
+export function writeOverlayPatch(
+  fix: OverlayChanges,
+  texts: CandidateTexts,
+  mayMoveItems: boolean,
+): EditedText | undefined {
   const overlay = findOverlayDocument(fix.build, fix.object, texts);
   if (overlay === undefined) return undefined;
   const selection = selectObject(fix, overlay);
+  const hasBuiltInSchema = valueAt(overlay.value, "openapi") === undefined;
+  const patched = { object: fix.object, hasBuiltInSchema, mayMoveItems, isSetEarlier: () => true };
+  const merged =
+    extendExistingPatch(fix, patched, overlay, selection, texts) ??
+    addMergePatch(fix, patched, overlay, selection, texts);
   return (
-    extendExistingPatch(fix, overlay, selection, texts) ??
-    addMergePatch(fix, overlay, selection, texts) ??
-    extendJsonPatch(fix, overlay, selection, texts) ??
+    withPatch(merged, fix, []) ??
+    withPatch(extendJsonPatch(fix, overlay, selection, texts), fix, listJsonPatchOperations(fix)) ??
     writeOverlayJsonPatch(fix, texts)
   );
 }
@@ -92,7 +90,16 @@ export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts
   const overlay = findOverlayDocument(fix.build, fix.object, texts);
   if (overlay === undefined) return undefined;
   const { target } = selectObject(fix, overlay);
-  return appendPatch(overlay, { target, patch: printPatch(listJsonPatchOperations(fix)) }, texts);
+  const operations = listJsonPatchOperations(fix);
+  return withPatch(appendPatch(overlay, { target, patch: printPatch(operations) }, texts), fix, operations);
+}
+
+function withPatch(
+  edited: EditedText | undefined,
+  { object, changes }: OverlayChanges,
+  operations: readonly Value[],
+): EditedText | undefined {
+  return edited && { ...edited, patch: { object, changes, operations } };
 }
 
 /** How a patch selects the object. */
@@ -203,6 +210,7 @@ interface OverlayPatch extends LocatedYamlValue {
 /** Adds the changes to the overlay's existing strategic merge patch for the object, if there is one. */
 function extendExistingPatch(
   fix: OverlayChanges,
+  patched: PatchedObject,
   overlay: LocatedYamlValue,
   selection: Selection,
   texts: CandidateTexts,
@@ -214,31 +222,20 @@ function extendExistingPatch(
   // A list item from another patch of the overlay may be added only after this patch has run.
   const isSetEarlier = ({ file }: FieldSource): boolean =>
     file === patch.file || file === fix.object.sources.get("")?.file || !isWithin(file, path.dirname(overlay.file));
-  const value = extendMergePatch(toPatchedObject(fix, overlay, isSetEarlier), patch.value, fix.changes);
+  const value = extendMergePatch({ ...patched, isSetEarlier }, patch.value, fix.changes);
   return value === undefined ? undefined : rewritePatch(patch, value, texts);
 }
 
 function addMergePatch(
   fix: OverlayChanges,
+  patched: PatchedObject,
   overlay: LocatedYamlValue,
   { header, target, needsTarget }: Selection,
   texts: CandidateTexts,
 ): EditedText | undefined {
-  const value = extendMergePatch(
-    toPatchedObject(fix, overlay, () => true),
-    header,
-    fix.changes,
-  );
+  const value = extendMergePatch(patched, header, fix.changes);
   if (value === undefined) return undefined;
   return appendPatch(overlay, { ...(needsTarget && { target }), patch: printPatch(value) }, texts);
-}
-
-function toPatchedObject(
-  { object }: OverlayChanges,
-  overlay: LocatedYamlValue,
-  isSetEarlier: PatchedObject["isSetEarlier"],
-): PatchedObject {
-  return { object, hasBuiltInSchema: valueAt(overlay.value, "openapi") === undefined, isSetEarlier };
 }
 
 /** Appends to the overlay's JSON patch for the object, unless a later JSON patch may move the items of its lists. */
@@ -345,46 +342,4 @@ const lineBreakComment = "# This line keeps the line break above.";
 
 function endsWithLineBreak(patch: Value): boolean {
   return String(listScalars(patch).at(-1)).endsWith("\n");
-}
-
-/**
- * Converts the changes to JSON patch operations. These address list items by position, so `test` operations fail the
- * build if another item is there later. All tests come first, since they describe the object before the changes.
- */
-export function listJsonPatchOperations({ build, object, changes }: OverlayChanges): readonly Value[] {
-  // A post-renderer runs last, whereas an overlay's transformers may change a value after its patches.
-  const isStable = (keys: KeyPath): boolean =>
-    build.release !== undefined || canCopyAll({ object, hasBuiltInSchema: true, isSetEarlier: () => true }, keys);
-  const steps = changes.flatMap((change) => toPatchSteps(object.value, change));
-  const tests = steps.flatMap(({ testedKeys }) => listItemTests(object.value, testedKeys, isStable));
-  const uniqueTests = new Map(tests.map((test) => [toJsonPointer(test.keys), test]));
-  return [
-    ...[...uniqueTests.values()].map(({ keys, value }) => createPatchOperation("test", keys, value)),
-    ...steps.map(({ operation }) => operation),
-  ];
-}
-
-interface PatchStep {
-  readonly operation: Value;
-  /** The place that the operation means, in the object before all operations. */
-  readonly testedKeys: KeyPath;
-}
-
-function toPatchSteps(object: Value, { keys, value }: ValueChange): readonly PatchStep[] {
-  const oldValue = valueAtKeyPath(object, keys);
-  // Add and remove single items instead of replacing the list, so that the other items still come from the base.
-  if (isList(oldValue) && isList(value)) {
-    const additions = findExtraItems(value, oldValue)?.map((index, addedCount) => {
-      const nextIndex = index - addedCount;
-      const operation = createPatchOperation("add", [...keys, nextIndex < oldValue.length ? index : "-"], value[index]);
-      return { operation, testedKeys: [...keys, nextIndex] };
-    });
-    const removals = findExtraItems(oldValue, value)
-      ?.toReversed()
-      .map((index) => ({ operation: createPatchOperation("remove", [...keys, index]), testedKeys: [...keys, index] }));
-    const itemSteps = additions ?? removals;
-    if (itemSteps !== undefined) return itemSteps;
-  }
-  const name = value === undefined ? "remove" : oldValue === undefined ? "add" : "replace";
-  return [{ operation: createPatchOperation(name, keys, value), testedKeys: keys }];
 }

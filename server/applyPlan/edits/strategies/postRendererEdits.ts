@@ -5,7 +5,14 @@
 
 import path from "node:path";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { fromPlainJson, listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  fromPlainJson,
+  isCollection,
+  listAt,
+  listScalarTexts,
+  stringAt,
+  type Value,
+} from "../../../../shared/fieldpath/value.ts";
 import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import {
@@ -26,8 +33,10 @@ import { digestChartValues, getToolProfile, readPatchEffect } from "../../../des
 import { listFlagAssignments, type RenderedObject, type Rendering } from "../../../desiredState/render/public.ts";
 import { getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
 import type { Candidate, CandidateTexts } from "../candidate.ts";
-import { composeKeyedPatch } from "./keyedPatch.ts";
-import { appendPatch, listJsonPatchOperations, type OverlayChanges, printPatch } from "./overlayPatch.ts";
+import type { OverlayChanges } from "../renderedFix.ts";
+import { listJsonPatchOperations } from "./jsonPatch.ts";
+import { extendMergePatch } from "./mergePatch.ts";
+import { appendPatch, printPatch } from "./overlayPatch.ts";
 import { readYamlDocuments, toPatchTarget } from "./targets.ts";
 
 /** Whether the release has a post-renderer of ours, or can get one. */
@@ -76,10 +85,8 @@ export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPat
   const texts = new Map([...files, ...newTexts]);
   const document = readYamlDocuments(patches, texts).at(-1);
   if (document === undefined) return [];
-  const [change, otherChange] = changes;
-  const keyedPatch = change && otherChange === undefined ? composeKeyedPatch(object.value, change) : undefined;
   const target = toPatchTarget(build, object, snapshot, undefined);
-  return [...(keyedPatch === undefined ? [] : [keyedPatch]), listJsonPatchOperations(fix)].flatMap((patch) => {
+  return listPatchBodies(fix).flatMap((patch) => {
     const digest = digestChartValues(readPatchEffect(object.value, patch).fields);
     const text = withChartDigest(`${describeOrigin(snapshot, fieldPath)}\n${printPatch(patch)}`, digest);
     const patched = appendPatch(document, { target, patch: text }, texts);
@@ -88,8 +95,31 @@ export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPat
     return {
       texts: new Map([[patches, patched.text], ...newTexts]).set(patches, patched.text),
       neutralFile: build.release?.entry?.file,
+      patch: { object, changes, operations: listAt(patch) },
     };
   });
+}
+
+/** Lists the ways to patch a chart's object, best first. A merge patch finds an item wherever a value puts it. */
+export function listPatchBodies(fix: OverlayChanges): readonly Value[] {
+  const { object, snapshot, changes } = fix;
+  const { apiVersion, kind, name } = snapshot.object;
+  const operations = listJsonPatchOperations(fix);
+  const needsMerge = changes.some(
+    ({ keys, value }) => isCollection(value) || keys.some((key) => typeof key === "number"),
+  );
+  // Kustomize adds an item that it does not find. With its image, a container that the chart has dropped would run.
+  if (!needsMerge || changes.some(({ keys }) => keys.at(-1) === "image")) return [operations];
+  const merge = (mayMoveItems: boolean): Value | undefined =>
+    extendMergePatch(
+      { object: { ...object, sources: new Map() }, hasBuiltInSchema: true, isSetEarlier: () => true, mayMoveItems },
+      fromPlainJson({ apiVersion, kind, metadata: { name } }),
+      changes,
+    );
+  // To leave a field to its owner is not worth a restart, if a position will do.
+  const isRemoval = changes.every(({ value }) => value === undefined);
+  const inPlace = merge(!isRemoval);
+  return [inPlace, operations, inPlace ? undefined : merge(true)].filter((patch) => patch !== undefined);
 }
 
 /** A removal in the cluster leaves no manager, and so dates from today at the latest. */

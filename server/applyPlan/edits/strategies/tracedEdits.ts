@@ -51,10 +51,13 @@ export function listTracedEdits(change: PendingChange): readonly Candidate[] {
   const override = buildOverlayOrValuesEdit(overrideFix, files);
   // An entry in `images` applies to every container with that image, so it counts only if it changes no other.
   const imageEntry = isChart || object.chartEntry !== undefined ? undefined : writeImageEntry(fix, files);
-  const overrides = [imageEntry, override].filter((edit) => edit !== undefined);
+  // The patches below may move an item, which the override of a quick fix avoids by a position.
+  const overrides = [imageEntry, override?.patch ? undefined : override].filter((edit) => edit !== undefined);
   // Try a patch even if a later transformer might override it: the trial rendering will show that.
   const mayPatch = !isChart && (!snapshot.object.hasMaskedValues || field.live === undefined);
-  const patches = mayPatch ? [writeOverlayPatch(overrideFix, files), writeOverlayJsonPatch(overrideFix, files)] : [];
+  const patches = mayPatch
+    ? [writeOverlayPatch(overrideFix, files, true), writeOverlayJsonPatch(overrideFix, files)]
+    : [];
   const prefersOverride =
     changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.chartValue?.isChartDefault) ||
     inPlaceEdits.some(({ file }) => build.isUsedByUndeployedOverlay(file));

@@ -118,6 +118,7 @@ export function describeCaveats({
   isAgainstSingleWrite,
   laterEdit,
   chartCaveat,
+  baseCaveat,
   writesHiddenValue,
   removalCost,
   mayWidenAccess,
@@ -130,6 +131,7 @@ export function describeCaveats({
     isAgainstSingleWrite ? undefined : remarksByNextApply[nextApply],
     remarksByLaterEdit[laterEdit],
     chartCaveat,
+    baseCaveat,
   ];
   return remarks.filter((remark) => remark !== undefined);
 }

@@ -6,6 +6,7 @@
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { type Intent, intents, orderIntents } from "../../../../shared/intents.ts";
 import { rewordFinding, selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
@@ -35,7 +36,7 @@ import {
   selectAdvisedIntents,
   simulateOnObject,
 } from "../../../checks/resolutions/public.ts";
-import { adviseOnIgnoreRule } from "../../../checks/rules/public.ts";
+import { adviseOnIgnoreRule, type Consequence } from "../../../checks/rules/public.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import { findRefusedEffect, hasHazard, selectEffects } from "../../edits/judge/policy.ts";
 import type { TriedChoice } from "../../edits/judge/trial.ts";
@@ -139,7 +140,9 @@ export async function resolveDispute(
   if (mergeObstacle !== undefined) allFailures.set("merge", mergeObstacle);
   const exclusion = explainUnkeptExclusion(dispute);
   if (exclusion !== undefined) allFailures.set("keep-mine", exclusion);
-  const keepsTheirs = [...passed.keys()].some((intent) => intent !== "keep-mine" && intent !== "take-over");
+  // Nobody looks after an edit by hand, so leaving the field to its manager does not keep it for a new cluster.
+  const keepsTheirs =
+    passed.has("take-theirs") || passed.has("merge") || (passed.has("leave") && dispute.behavior !== "hand");
   const report: DisputeReport = {
     ...describeDispute(dispute),
     hunks: listDisputeHunks(dispute),
@@ -223,7 +226,14 @@ function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
     coupled !== undefined
   )
     return true;
-  return preview.effects.some(({ consequences }) => consequences.some(({ isDestructive }) => isDestructive));
+  const { field, leftovers } = choice.dispute;
+  const isFurtherChange = ({ category, change, path }: Consequence): boolean =>
+    change !== undefined &&
+    category !== "bookkeeping" &&
+    ![field, ...leftovers].some((own) => isAtOrBelow(path, own.path));
+  return preview.effects.some(({ consequences, incidental }) =>
+    consequences.some((one) => one.isDestructive || (isFurtherChange(one) && !incidental?.has(one))),
+  );
 }
 
 /** Tries an intent's proposals until one passes. */
@@ -275,6 +285,7 @@ function toResolution(
     mayDropEdit: mayDropUnknownEdit(dispute, intent),
     pinsValue: hasHazard(choice.effects, "pinsValue"),
     chartCaveat: selectEffects(choice.effects, "overridesChart")[0]?.text,
+    baseCaveat: selectEffects(choice.effects, "overridesBase")[0]?.text,
     sharedFileCaveat: selectEffects(choice.effects, "otherUnits")[0]?.text,
     coupledPaths,
     deletedPaths,

@@ -2,10 +2,9 @@
 import type { FieldPath, PathElement } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import { formatItemName, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../../shared/typed/atPath.ts";
-import { truncate } from "../../../../shared/util/text.ts";
 
 /**
  * Finds the fields that `text` names. Tries it as a whole path, then as the short form such as `containers[app].image`,
@@ -30,23 +29,12 @@ export function findNamedPaths(text: string, objects: readonly Value[], type: Sc
  */
 export function isPathNamed(text: string, path: FieldPath): boolean {
   const wanted = normalize(text);
-  const spellings = [
-    printPath(path),
-    path.map(spellElement).join(""),
-    ...formerNameLengths.map((length) => path.map((element) => spellCutElement(element, length)).join("")),
-  ].map(normalize);
+  const spellings = [printPath(path), path.map(spellElement).join("")].map(normalize);
   return spellings.some((spelling) => spelling === wanted || (!text.startsWith(".") && spelling.endsWith(wanted)));
 }
 
 function spellElement(element: PathElement): string {
   return `${element.kind === "field" ? "." : ""}${formatShortFieldPath([element])}`;
-}
-
-/** Earlier versions printed `--choose` with item names that were cut at these lengths, and scripts may have those. */
-const formerNameLengths: readonly number[] = [30, 63];
-
-function spellCutElement(element: PathElement, length: number): string {
-  return element.kind === "field" ? spellElement(element) : `[${truncate(formatItemName(element), length)}]`;
 }
 
 interface SpelledField {

@@ -6,7 +6,13 @@
  * written a field only once, as when it adds a finalizer with an update of the whole object.
  */
 
-import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import {
+  equalPaths,
+  type FieldPath,
+  fieldPath,
+  getFieldName,
+  isAtOrBelow,
+} from "../../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { isMap, isTruthy, listAt, stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { areControllers, isInstanceKey } from "../../../../shared/ownership/consequences/controllers.ts";
@@ -65,11 +71,11 @@ export function hasInstanceKey({ live, sent }: FieldConflict): boolean {
 
 /**
  * Whether the file's value is only a placeholder for a running program to fill in: a field of a Lease's spec, or an
- * empty string whose live value is not empty.
+ * empty string whose live value is not empty. An empty annotation may instead be meant to reset what a program has saved.
  */
 export function isRuntimePlaceholder({ object }: Snapshot, { path, live, sent }: FieldConflict): boolean {
   if (object.kind === "Lease") return isAtOrBelow(path, fieldPath("spec"));
-  return sent === "" && isTruthy(live);
+  return sent === "" && isTruthy(live) && getFieldName(path.at(-2)) !== "annotations";
 }
 
 /** Whether the other managers put their value back: they fill the field, or they deploy the object continuously. */

@@ -19,7 +19,7 @@ import { buildPatchCommand, toKubectlObjectTarget } from "../../../../shared/own
 import { pluralize } from "../../../../shared/util/text.ts";
 import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { EntryChange } from "./patches.ts";
-import { buildEntryPatch } from "./patches.ts";
+import { buildEntryPatch, type SiblingPatches } from "./patches.ts";
 
 /**
  * Takes the fields out of the applier's own entry, so that a server-side apply does not remove them. Undefined if that
@@ -48,7 +48,11 @@ export function planDisowning(
  * Takes the fields out of the entries of edits by hand. The next apply then owns them alone, so that the user can change
  * or remove them without a conflict.
  */
-export function planFreeing(snapshot: Snapshot, paths: readonly FieldPath[]): AdvisedCommand | undefined {
+export function planFreeing(
+  snapshot: Snapshot,
+  paths: readonly FieldPath[],
+  siblings?: SiblingPatches,
+): AdvisedCommand | undefined {
   const target = isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined) return undefined;
   const { managedFields } = target.live;
@@ -56,10 +60,11 @@ export function planFreeing(snapshot: Snapshot, paths: readonly FieldPath[]): Ad
   const changes = entries.map((entry) => removeFields(entry, paths));
   // The first apply to an object without any entry conflicts with `before-first-apply` on all fields.
   const leavesNoEntry = changes.filter(({ kind }) => kind === "remove").length === managedFields.length;
-  const patch = changes.length === 0 || leavesNoEntry ? undefined : buildEntryPatch(snapshot, target.live, changes);
+  const patch =
+    changes.length === 0 || leavesNoEntry ? undefined : buildEntryPatch(snapshot, target.live, changes, siblings);
   const purpose = `make the ${pluralize(paths.length, "field", "fields")} yours again`;
   const command = patch && buildPatchCommand(target, purpose, patch.operations);
-  return command && { ...command, freedPaths: sharedPaths };
+  return command && { ...command, freedPaths: sharedPaths, ...(siblings?.mayFollowOther && { replacesEarlier: true }) };
 }
 
 /** Finds those of the fields that edits by hand own, and the entries of these edits. */

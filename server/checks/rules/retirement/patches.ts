@@ -5,6 +5,7 @@
  * it was read. The tests still pass after a status write, although such a write changes `resourceVersion` and the order
  * of managedFields.
  */
+
 import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../../../../shared/apply/asStored.ts";
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
 import {
@@ -15,7 +16,7 @@ import {
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { applyJsonPatch } from "../../../../shared/clientside/jsonPatch.ts";
 import { compareValues } from "../../../../shared/fieldpath/compare.ts";
-import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, fieldPath, serializePathElement } from "../../../../shared/fieldpath/pathElement.ts";
 import { emptySet, hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { asMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
@@ -41,6 +42,14 @@ export type EntryChange =
   | { readonly kind: "remove"; readonly before: ManagedFieldsEntry }
   | { readonly kind: "replace"; readonly before: ManagedFieldsEntry; readonly after: ManagedFieldsEntry };
 
+/** The other patches of the same entries that the user may hold, and may run before or after this one. */
+export interface SiblingPatches {
+  /** Set if one may have run that makes a part of the same changes. The entries then need not be as they were read. */
+  readonly mayFollowOther?: boolean;
+  /** The fields that one may take out of these entries. This patch then fails, since it would put them back. */
+  readonly pendingPaths?: readonly FieldPath[];
+}
+
 /**
  * Builds the patch that changes managedFields entries. The patch appends entries, so it needs no index. Appending can
  * replace an entry, because the server keeps only the later of two entries with the same identity. It can also remove
@@ -51,6 +60,7 @@ export function buildEntryPatch(
   snapshot: Snapshot,
   live: LiveObject,
   changes: readonly EntryChange[],
+  { mayFollowOther = false, pendingPaths = [] }: SiblingPatches = {},
 ): ReversiblePatch | undefined {
   const storedEntries = listAt(live.object, "metadata", "managedFields");
   const changedEntries = changes.filter((change) => change.kind !== "add").map(({ before }) => before);
@@ -80,9 +90,28 @@ export function buildEntryPatch(
   ]);
   const restoredEntries = changes.map((change) => (change.kind === "add" ? toEmptyEntry(change.after) : change.before));
   return {
-    operations: [...tests, ...removals, ...appendedEntries.map(createAppendOperation)],
+    operations: [
+      ...(mayFollowOther ? listContentTests(snapshot, live) : tests),
+      ...changedEntries.flatMap((entry) => listOwnershipTests(storedEntries, entry, pendingPaths)),
+      ...removals,
+      ...appendedEntries.map(createAppendOperation),
+    ],
     undoOperations: [...undoTests, ...restoredEntries.map(createAppendOperation)],
   };
+}
+
+/** Tests that the entry still has those of the fields that it has now. */
+function listOwnershipTests(
+  storedEntries: readonly Value[],
+  entry: ManagedFieldsEntry,
+  paths: readonly FieldPath[],
+): readonly Value[] {
+  const index = findStoredIndex(storedEntries, entry);
+  return paths.flatMap((path) => {
+    const keys = [index, "fieldsV1", ...path.map(serializePathElement)];
+    const fields = valueAtKeyPath(storedEntries, keys);
+    return fields === undefined ? [] : [createPatchOperation("test", ["metadata", "managedFields", ...keys], fields)];
+  });
 }
 
 function toEmptyEntry(entry: ManagedFieldsEntry): ManagedFieldsEntry {

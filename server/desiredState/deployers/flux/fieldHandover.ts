@@ -1,7 +1,7 @@
 /** The edits of Flux's objects that leave a field to another manager. */
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { fromPlainJson, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import { createRemovalPatch, type FieldHandover, type FieldOfObject, toObjectSelector } from "../fieldHandover.ts";
+import { type FieldHandover, type FieldOfObject, toObjectSelector } from "../fieldHandover.ts";
 
 /**
  * Offers a post-renderer patch but no `ignore` edit: `driftDetection.ignore` affects only drift correction, and an
@@ -23,8 +23,8 @@ export function handOverFromKustomization(_kustomization: Value, field: FieldOfO
   };
 }
 
-function createPatch({ object, keys, patchTarget }: FieldOfObject): Value {
-  return createRemovalPatch(object, keys, patchTarget);
+function createPatch({ removalPatch = "", patchTarget }: FieldOfObject): Value {
+  return fromPlainJson({ target: patchTarget, patch: removalPatch });
 }
 
 function createIgnoreRule({ keys, identity, unitObjects }: FieldOfObject): Value {

@@ -112,7 +112,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
     createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
     managerAdoption:
       migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
-    advice: upgradeFlags?.isSetByHelmfile ? adviseForHelmfile(release?.name) : adviceForHelm,
+    advice: upgradeFlags?.isSetByHelmfile ? adviseForHelmfile(release?.name) : adviseForHelm(request),
     ...(method === "replace" && replaceOption && { replaceOption, dropsUnknownFields: true }),
     // The user has named a method that the release does not have, so the flag was not followed.
     ...(method === "helm3" && replaceOption && { unmodelled: [`${replaceOption} replaces the whole object`] }),
@@ -121,11 +121,14 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
   };
 }
 
-const adviceForHelm: DeployerAdviceTexts = {
-  takeOwnership: "Pass --take-ownership",
-  createNamespace: "Pass --create-namespace, or correct its name",
-  dryRunCommand: "helm upgrade --dry-run=server",
-};
+function adviseForHelm({ upgradeFlags, helmMajor }: ApplyRequest): DeployerAdviceTexts {
+  return {
+    takeOwnership: "Pass --take-ownership",
+    createNamespace: "Pass --create-namespace, or correct its name",
+    dryRunCommand: "helm upgrade --dry-run=server",
+    ...(findProgramMajor({ upgradeFlags, helmMajor }) === 4 && { serverSideOption: "--server-side=true" }),
+  };
+}
 
 /** helmfile refuses Helm's flags. It passes `--sync-args` to every release of the run, so force needs a selector. */
 function adviseForHelmfile(releaseName = ""): DeployerAdviceTexts {

@@ -7,11 +7,20 @@ import { createHash } from "node:crypto";
 import { applyJsonPatch } from "../../../../shared/clientside/jsonPatch.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { splitJsonPointer, toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { asMap, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  asMap,
+  isList,
+  isMap,
+  listAt,
+  stringAt,
+  type Value,
+  valueAt,
+  withEntry,
+} from "../../../../shared/fieldpath/value.ts";
 import { printContent } from "../../../../shared/hunks/pairItems.ts";
 import { mergeKeysByList } from "../../../../shared/manifest/kustomizeMergeKeys.ts";
 import { readChartDigest } from "../../../../shared/manifest/postRendererTexts.ts";
-import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { type KeyPath, valueAtKeyPath, withoutKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { matchesGoRegexp } from "../../../../shared/schema/pattern.ts";
 import { type LocatedValue, locateValue } from "../../render/locatedValues.ts";
 import type { OverriddenField, PatchEntry, PatchedChartObject, RenderedObject } from "../../render/model.ts";
@@ -57,11 +66,13 @@ function selects(target: Value | undefined, object: Value): boolean | undefined 
   return matches.includes(false) ? false : matches.includes(undefined) ? undefined : true;
 }
 
+const headerKeys: readonly KeyPath[] = [["apiVersion"], ["kind"], ["metadata", "name"], ["metadata", "namespace"]];
+
 type PatchEffect = Pick<PatchedChartObject, "after" | "fields" | "failedOperation">;
 
 export function readPatchEffect(before: Value, patch: Value): PatchEffect {
   if (!isList(patch)) {
-    const body = new Map([...asMap(patch)].filter(([key]) => !["apiVersion", "kind", "metadata"].includes(key)));
+    const body = headerKeys.reduce(withoutKeyPath, patch);
     return { after: mergeAsKustomize(before, body, ""), fields: listMergedFields(before, body, []) };
   }
   const fields = patch.flatMap((operation, index) => readOperation(before, operation, index) ?? []);
@@ -88,18 +99,27 @@ export function readPointer(object: Value, pointer: string): KeyPath {
   return keys;
 }
 
+/** Ports are merged by their number, whose key differs between a container and a Service. */
+function findMergeKey(listName: string, items: readonly Value[]): string | undefined {
+  if (listName !== "ports") return mergeKeysByList.get(listName);
+  return ["containerPort", "port"].find((key) => valueAt(items[0], key) !== undefined);
+}
+
+function isDeletion(item: Value): boolean {
+  return stringAt(item, "$patch") === "delete";
+}
+
 function listMergedFields(before: Value | undefined, patch: Value, keys: KeyPath): readonly OverriddenField[] {
-  if (isMap(before) && isMap(patch))
-    return [...patch].flatMap(([key, child]) =>
-      key === mergeKeysByList.get(String(keys.at(-2))) ? [] : listMergedFields(before.get(key), child, [...keys, key]),
-    );
-  const mergeKey = mergeKeysByList.get(String(keys.at(-1)));
-  if (isList(before) && isList(patch) && mergeKey !== undefined)
-    return patch.flatMap((item) => {
-      const index = findItem(before, item, mergeKey);
-      return listMergedFields(before[index], item, [...keys, index < 0 ? "-" : index]);
-    });
-  return [{ keys, isInsertion: false, chartValue: before, patchValue: patch ?? undefined }];
+  if (isDeletion(patch)) return [{ keys, isInsertion: false, chartValue: before, patchValue: undefined }];
+  if (isMap(patch) && (isMap(before) || typeof keys.at(-1) === "string"))
+    return [...patch].flatMap(([key, child]) => listMergedFields(valueAt(before, key), child, [...keys, key]));
+  const mergeKey = isList(patch) ? findMergeKey(String(keys.at(-1)), patch) : undefined;
+  if (mergeKey === undefined) return [{ keys, isInsertion: false, chartValue: before, patchValue: patch ?? undefined }];
+  return listAt(patch).flatMap((item) => {
+    const index = findItem(listAt(before), item, mergeKey);
+    if (index < 0) return { keys: [...keys, "-"], isInsertion: false, chartValue: undefined, patchValue: item };
+    return listMergedFields(listAt(before)[index], withEntry(asMap(item), mergeKey, undefined), [...keys, index]);
+  });
 }
 
 function findItem(items: readonly Value[], item: Value, mergeKey: string): number {
@@ -115,11 +135,13 @@ function mergeAsKustomize(before: Value | undefined, patch: Value, name: string)
       else merged.set(key, mergeAsKustomize(merged.get(key), child, key));
     return merged;
   }
-  const mergeKey = mergeKeysByList.get(name);
+  const mergeKey = findMergeKey(name, listAt(patch));
   if (!isList(patch) || mergeKey === undefined) return patch;
   const items = listAt(before);
   return [
-    ...patch.map((item) => mergeAsKustomize(items[findItem(items, item, mergeKey)], item, "")),
+    ...patch
+      .filter((item) => !isDeletion(item))
+      .map((item) => mergeAsKustomize(items[findItem(items, item, mergeKey)], item, "")),
     ...items.filter((item) => findItem(patch, item, mergeKey) < 0),
   ];
 }

@@ -133,8 +133,8 @@ spec:
 });
 
 test.each([
-  ["the definition, which others use", "a: &value x\n  b: *value", ["keep-mine"]],
-  ["one use of it", "z: &value x\n  a: *value", ["leave", "keep-mine"]],
+  ["the definition, which others use", "a: &value x\n  b: *value", ["take-theirs", "keep-mine"]],
+  ["one use of it", "z: &value x\n  a: *value", ["take-theirs", "leave", "keep-mine"]],
 ])("a field with an anchor can be removed only if no alias needs it: %s", async (_, data, offered) => {
   expect(
     await readMenuIds(`

@@ -106,14 +106,7 @@ data:
     'kind: ConfigMap\ndata: { mode: fast, HOTFIX: "on" }\n',
   ));
 
-test.each([
-  [
-    "an anchor that others use",
-    "ConfigMap",
-    "data: &all\n  mode: fast\nmetadata: { name: web, namespace: shop, annotations: *all }",
-  ],
-  ["a Secret", "Secret", "stringData:\n  mode: fast"],
-])("not offered: %s", async (_, kind, text) => {
+test.each([["a Secret", "Secret", "stringData:\n  mode: fast"]])("not offered: %s", async (_, kind, text) => {
   expect(
     await readMenuIds(`
 //- manifest

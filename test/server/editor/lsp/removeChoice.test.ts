@@ -217,7 +217,7 @@ describe("the light bulb", () => {
 test("Remove all starts with everything ticked except the user's own items", async () => {
   const { editor, listActions } = await openFile(files);
   const removeAll = (await listActions("dedi|cated")).find(({ title }) => title.startsWith("Remove all"));
-  expect(removeAll?.title).toBe("Remove all fields I don't own (4)…");
+  expect(removeAll?.title).toBe("Remove all fields I don't own (3)…");
   const { rows, removal } = await requestReview(editor, removeAll?.command?.arguments?.[0]);
   expect(rows.map(({ chosen, remarks }) => `${chosen === undefined ? "☐" : "☑"} ${remarks.join(" · ")}`)).toEqual([
     "☐ Stays; a new cluster lacks your 1 item",

@@ -1,0 +1,133 @@
+/**
+ * Changes what a template prints in a loop, in the list or map of the values that the loop runs over. It ends one
+ * difference after the other, and keeps each guess of `loopEntries.ts` whose rendering comes closer.
+ */
+import { basename } from "node:path";
+import { isCollection, isList, isMap, mapValues, someString, type Value } from "../../../../shared/fieldpath/value.ts";
+import { listHunks } from "../../../../shared/hunks/hunks.ts";
+import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
+import { listLeaves, printContent } from "../../../../shared/hunks/pairItems.ts";
+import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import { flagValuesName, type RenderedObject, type ValuesProbe } from "../../../desiredState/render/public.ts";
+import { findSameObject } from "../../builds/sameObject.ts";
+import type { Candidate, CandidateEdit, CandidateTexts, EditedText, RenderedField } from "../candidate.ts";
+import { describeRemoval, toGuess } from "../candidate.ts";
+import type { PendingChange } from "../goals/fieldChange.ts";
+import { writeValues } from "./chartValues.ts";
+import { subtractItems } from "./listValues.ts";
+import { listEntryEdits } from "./loopEntries.ts";
+import { listDifferingWrites } from "./tracedValues.ts";
+import type { Guess } from "./valueSlots.ts";
+import { listValuesLocations, type YamlLocation } from "./valuesLocation.ts";
+
+/** Each guess takes a rendering. */
+const maxGuessesPerDifference = 3;
+const maxGuesses = 16;
+
+export async function* guessLoopValues(change: PendingChange): AsyncGenerator<Candidate> {
+  const { unit, object, snapshot, fixedObject, scope } = change;
+  if (!snapshot.object.hasMaskedValues)
+    yield* (await findLoopEdits(unit, scope.earlierTexts, object, fixedObject)).map(toGuess);
+}
+
+export async function listLoopRemovals(
+  field: RenderedField,
+  earlierTexts: CandidateTexts,
+): Promise<readonly CandidateEdit[]> {
+  const { unit, object, snapshot, path } = field;
+  if (snapshot.object.hasMaskedValues || !path.some(({ kind }) => kind !== "field")) return [];
+  const edits = await findLoopEdits(
+    unit,
+    earlierTexts,
+    object,
+    withoutFields(object.value, [path], snapshot.kind.type),
+  );
+  return edits.map(({ file, text }) => ({
+    ...describeRemoval(file === flagValuesName ? "with a flag" : `from ${basename(file)}`),
+    texts: new Map([[file, text]]),
+  }));
+}
+
+async function findLoopEdits(
+  unit: RenderedUnit,
+  earlierTexts: CandidateTexts,
+  object: RenderedObject,
+  fixedObject: Value,
+): Promise<readonly EditedText[]> {
+  const probe = unit.release && unit.rendering.probeValues?.();
+  if (probe === undefined) return [];
+  const original = mergeValues(probe);
+  const wanted = splitTexts(fixedObject);
+  const write = (values: Value): readonly EditedText[] => {
+    // Only a null removes one of the chart's defaults.
+    const writes = listDifferingWrites(original, values, []).map(({ keys, value }) => ({
+      keys,
+      value: value ?? (probe.defaults.has(keys.join("\n")) ? null : undefined),
+    }));
+    return listLocations(unit, probe, writes).flatMap((location) => {
+      const text = writeValues(unit, location, writes);
+      return text === undefined ? [] : { file: location.file, text };
+    });
+  };
+  let values = original;
+  let rendered = splitTexts(object.value);
+  let remainingGuesses = maxGuesses;
+
+  async function endDifference(): Promise<boolean> {
+    const [hunk] = listHunks({ file: rendered, live: wanted }).filter(({ kind }) => kind !== "order");
+    // Charts often pass a value to `tpl`, and a live value must never become template code.
+    if (hunk === undefined || someString(hunk.live ?? null, (text) => text.includes("{{"))) return false;
+    const guesses = new Map(listEntryEdits(values, rendered, hunk).map((guess) => [printContent(guess), guess]));
+    for (const guess of [...guesses.values()].slice(0, maxGuessesPerDifference)) {
+      const [edit] = write(guess);
+      if (edit === undefined || remainingGuesses-- <= 0) continue;
+      const texts = new Map([...earlierTexts, [edit.file, edit.text]]);
+      const edited = findSameObject(await unit.renderEdited({ texts, trace: "objects" }), object.value);
+      const result = edited && splitTexts(edited.value);
+      if (result === undefined || countDifferences(result, wanted) >= countDifferences(rendered, wanted)) continue;
+      values = guess;
+      rendered = result;
+      return true;
+    }
+    return false;
+  }
+
+  while (countDifferences(rendered, wanted) > 0) if (!(await endDifference())) return [];
+  return write(values);
+}
+
+/** The values as the templates see them. */
+function mergeValues({ defaults, given, passed }: ValuesProbe): Value {
+  return [...defaults.values(), ...given, ...passed]
+    .filter(({ value }) => !isMap(value))
+    .reduce<Value>((all, { keys, value }) => withValueAtKeyPath(all, keys, value), new Map());
+}
+
+/** Helm replaces a list, so a copy in a later values file would hide the next edit of the file that has it. */
+function listLocations(unit: RenderedUnit, { given }: ValuesProbe, writes: Guess): readonly YamlLocation[] {
+  const keyPaths = writes.map(({ keys }) => keys);
+  const locations = listValuesLocations(unit, keyPaths);
+  const [file, otherFile] = new Set(
+    keyPaths.map((keys) => given.findLast((value) => value.keys.join("\n") === keys.join("\n"))?.file),
+  );
+  const isEarlierFile =
+    unit.release?.values.includes(file ?? "") &&
+    locations.every((last) => last.file !== file && last.file !== flagValuesName);
+  if (file === undefined || otherFile !== undefined || !isEarlierFile) return locations;
+  return [{ file, offset: unit.rendering.files.get(file)?.length ?? 0, keys: [] }, ...locations];
+}
+
+/** Turns each text into a list of its lines, which a loop prints like any other items. */
+function splitTexts(value: Value): Value {
+  if (isMultiLineText(value)) return value.split("\n");
+  if (!isCollection(value)) return value;
+  return isList(value) ? value.map(splitTexts) : mapValues(value, splitTexts);
+}
+
+/** The order is for the judge, since a loop over a map sorts its items. */
+function countDifferences(value: Value, other: Value): number {
+  const [leaves, otherLeaves] = [listLeaves(value), listLeaves(other)];
+  return subtractItems(leaves, otherLeaves).length + subtractItems(otherLeaves, leaves).length;
+}

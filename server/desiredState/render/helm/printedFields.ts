@@ -1,0 +1,86 @@
+/**
+ * Reads which values a template prints into one field, whatever they are today. A rendering cannot show that: an empty
+ * loop or a false condition leaves no trace in it.
+ */
+import type { FieldSource, PrintedField } from "../model.ts";
+import { getChartFileText } from "./chartFiles.ts";
+import type { HelmInputs } from "./model.ts";
+import { findValueReferences, type ParsedTemplateLine, parseTemplate } from "./templateSyntax.ts";
+
+/** Implements `Rendering.readPrintedField`. */
+export function readPrintedField(
+  { templates }: Pick<HelmInputs, "templates">,
+  key: string,
+  source: FieldSource,
+): PrintedField | undefined {
+  const { file: path, key: range } = source.packedLine ?? source.writtenBy ?? source;
+  const file = [...templates.values()].find((template) => template.file === path);
+  if (file === undefined || range === undefined) return undefined;
+  if (![key, `"${key}"`, `'${key}'`].includes(getChartFileText(file).slice(range.start, range.end))) return undefined;
+  const [keyLine, ...laterLines] = parseTemplate(file).filter(({ end }) => end >= range.start);
+  if (keyLine === undefined) return undefined;
+  const body = selectBody(laterLines, range.start - keyLine.start);
+  const lines = [keyLine, ...body];
+  const references = lines.flatMap(({ actions }) => actions.flatMap(({ code }) => findValueReferences(code)));
+  return {
+    isConstant: !lines.some(readsValues),
+    valueNames: [...new Set(references.map((keys) => keys.join(".")).filter((name) => name !== ""))],
+    fixedItems: readsValues(keyLine) ? [] : listFixedItems(body),
+  };
+}
+
+/** Whether a line has nothing but actions, so that its own indentation says nothing of where it prints. */
+function hasOnlyActions({ start, textWithActionsBlanked, actions }: ParsedTemplateLine): boolean {
+  const isInAction = (offset: number): boolean =>
+    actions.some((action) => action.start <= offset && offset < action.end);
+  return [...textWithActionsBlanked.matchAll(/\S/g)].every(({ index }) => isInAction(start + index));
+}
+
+function startsItem({ textWithActionsBlanked }: ParsedTemplateLine, column: number): boolean {
+  return textWithActionsBlanked.search(/\S/) === column && /^-(?: |$)/.test(textWithActionsBlanked.slice(column));
+}
+
+/** The lines that print the value of a key in this column. The conditions after the last of them guard the next key. */
+function selectBody(lines: readonly ParsedTemplateLine[], keyColumn: number): readonly ParsedTemplateLine[] {
+  let length = 0;
+  for (const [index, line] of lines.entries()) {
+    const text = line.textWithActionsBlanked;
+    const column = text.search(/\S/);
+    if (column < 0 || (column <= keyColumn && text.startsWith("#", column))) continue;
+    // An action that is indented like the key may print items of its list.
+    const isInside = hasOnlyActions(line)
+      ? readIndentation(line) >= keyColumn
+      : column > keyColumn || startsItem(line, keyColumn);
+    if (!isInside) break;
+    length = index + 1;
+  }
+  return lines.slice(0, length);
+}
+
+/** Infinite if the action does not say. */
+function readIndentation({ actions }: ParsedTemplateLine): number {
+  return Number(/\bn?indent (\d{1,3})\b/.exec(actions.at(-1)?.code ?? "")?.[1] ?? Number.POSITIVE_INFINITY);
+}
+
+/** Goes up to the first loop, condition or printed block, after which a value may add or drop an item. */
+function listFixedItems(body: readonly ParsedTemplateLine[]): PrintedField["fixedItems"] {
+  const column = body.map(({ textWithActionsBlanked }) => textWithActionsBlanked.search(/\S/)).find((at) => at >= 0);
+  const items: { isConstant: boolean }[] = [];
+  for (const line of body) {
+    const isStructural = readsValues(line) && hasOnlyActions(line);
+    if (startsItem(line, column ?? 0)) items.push({ isConstant: true });
+    const item = items.at(-1);
+    if (item !== undefined && readsValues(line)) item.isConstant = false;
+    if (isStructural) break;
+  }
+  return items;
+}
+
+/** A variable, the dot and a named template may all stand for values. Helm's other built-in objects do not. */
+function readsValues({ actions }: ParsedTemplateLine): boolean {
+  return actions.some(({ code }) =>
+    /(?<![\w)])[.$]|\b(?:include|template|tpl)\b/.test(
+      code.replace(/\$?\.(?:Release|Chart|Capabilities|Template|Files)\b[\w.]*/g, "x"),
+    ),
+  );
+}
