@@ -37,7 +37,9 @@ spec:
           env:
 ${variables.map((name) => `            - {name: ${name}, value: slow}\n`).join("")}`;
 const printSettings = (name: string, firstLine = "level: info"): string =>
-  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  app.yaml: |\n    ${firstLine}\n    tls: {{ default false .Values.tls }}\n`;
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  app.yaml: |\n    ${firstLine}\n    tls: false\n`;
+/** No patch is written for this text any more, but earlier versions wrote one. */
+const settingsFromValues = printSettings("web").replace("false", "{{ default false .Values.tls }}");
 
 const grantDeletion = `kubectl patch role queue --type json -p '[{"op":"add","path":"/rules/0/verbs/-","value":"delete"}]'`;
 const editLevel = `kubectl patch configmap web -p '{"data":{"app.yaml":"level: debug\\ntls: false\\n"}}'`;
@@ -160,10 +162,9 @@ describe("a new first item", () => {
 });
 
 describe("a change that the patch hides", () => {
-  test("is reported whether it is the chart's or the user's, until the patch is kept", { timeout }, async () => {
+  test("is reported for a new version of the chart, until the patch is kept", { timeout }, async () => {
     const release = await installPatched(printSettings("web"), editLevel, "app.yaml");
     const warning = /patches.yaml:3:3: warning: This patch overrides data.app.yaml of ConfigMap web/;
-    expect((await release.runOnChart(`check ${flags} --set tls=true`)).stdout).toMatch(warning);
     await release.pack({ "all.yaml": printSettings("web", "level: warn") });
     expect((await release.check()).stdout).toMatch(warning);
     expect(await release.openInEditor("prod.yaml", { readsReleases: true })).toMatchObject({
@@ -181,7 +182,7 @@ describe("a change that the patch hides", () => {
   });
 
   test("is reported for a patch of 0.5.0, and arrives once that is dropped", { timeout }, async () => {
-    const release = await installPatchedBefore(printSettings("web"), editLevel);
+    const release = await installPatchedBefore(settingsFromValues, editLevel);
     // The editor's test release has the chart as a dependency.
     release.write("prod.yaml", "tls: true\nqueue: {tls: true}\n");
     expect((await release.check()).stdout).toContain("what your values set there does not arrive [stale-patch]");
@@ -189,6 +190,25 @@ describe("a change that the patch hides", () => {
     await release.upgrade(`${flags} --force-conflicts`);
     expect(await release.shell("kubectl get configmap web -o jsonpath={.data}")).toContain("tls: true");
   });
+});
+
+test("a text that 0.9.0 pinned names its kept line, and takes a new value by a merge", { timeout }, async () => {
+  const sample = readFileSync(path.join(import.meta.dirname, "../data/formatV1/patches-08a14e37.yaml"), "utf8");
+  const printText = (workers: string, retry: number): string =>
+    `[server]\nworkers = ${workers}\nport = 2525\n[queue]\npath = /data\nretry = ${retry}\n`;
+  const text = printText("{{ default 2 .Values.workers }}", 5).replace(/^(?=.)/gm, "    ");
+  const release = await installPatchedBefore(
+    `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: relay\ndata:\n  relay.ini: |\n${text}`,
+    `kubectl patch configmap relay --field-manager=helm -p '${JSON.stringify({ data: { "relay.ini": printText("2", 50) } })}'`,
+    sample.slice(emptyPostRendererPatches.length),
+  );
+  release.write("prod.yaml", "workers: 8\nqueue: {workers: 8}\n");
+  const { findings } = JSON.parse((await release.runOnChart(`check -o json --read-release ${flags}`)).stdout);
+  expect(findings).toMatchObject([{ code: "stale-patch", message: expect.stringContaining('loses "retry = 50"') }]);
+  await release.fix("Merge");
+  await release.upgrade(`${flags} --force-conflicts`);
+  expect(await release.shell("kubectl get configmap relay -o jsonpath={.data.*}")).toBe(printText("8", 50));
+  expect(await release.check()).toMatchObject(clean);
 });
 
 test("a patch whose object is renamed matches nothing", { timeout }, async () => {

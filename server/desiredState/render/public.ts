@@ -36,7 +36,7 @@ export {
   parseLocatedDocuments,
   type ValueLocation,
 } from "./locatedValues.ts";
-export type { PrintedField } from "./model.ts";
+export type { PrintedField, PrintingLoop } from "./model.ts";
 export {
   type CertainFailure,
   type ChartSwitch,

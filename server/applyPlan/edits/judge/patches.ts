@@ -3,7 +3,6 @@
  * text hides them, and a position fails on them. Where a chart's values feed that text or list, the patch is refused.
  */
 
-import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isList, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
 import { mergeKeysByList } from "../../../../shared/manifest/kustomizeMergeKeys.ts";
@@ -11,8 +10,9 @@ import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setVal
 import { formatList } from "../../../../shared/util/text.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
 import { readPointer } from "../../../desiredState/deployers/public.ts";
-import type { PrintedField, RenderedObject } from "../../../desiredState/render/public.ts";
+import type { PrintedField } from "../../../desiredState/render/public.ts";
 import type { WrittenPatch } from "../candidate.ts";
+import { readPrintedField } from "../strategies/templateLine.ts";
 import type { Effect } from "./policy.ts";
 
 export function judgePatch(unit: RenderedUnit, patch: WrittenPatch | undefined): readonly Effect[] {
@@ -39,7 +39,7 @@ function explainFedText(unit: RenderedUnit, { object, changes }: WrittenPatch): 
     const before = valueAtKeyPath(object.value, keys);
     // Several words on one line, such as a program's options, are a text too.
     if (value === undefined || typeof before !== "string" || !/\S[\s,]+\S/.test(before)) continue;
-    const printed = readField(unit, object, keys);
+    const printed = readPrintedField(unit, object, keys);
     if (!printed?.isConstant) return `a patch would freeze a text that the chart builds from ${nameValues(printed)}`;
   }
   return undefined;
@@ -47,7 +47,7 @@ function explainFedText(unit: RenderedUnit, { object, changes }: WrittenPatch): 
 
 function explainFedList(unit: RenderedUnit, patch: WrittenPatch): string | undefined {
   for (const { keys, index, testsContent } of listPositions(patch)) {
-    const printed = readField(unit, patch.object, keys);
+    const printed = readPrintedField(unit, patch.object, keys);
     const item = printed?.fixedItems[index];
     if (printed?.isConstant || (item !== undefined && (item.isConstant || !testsContent))) continue;
     return `a patch would go by position in ${nameKey(keys)}, which the chart builds from ${nameValues(printed)}`;
@@ -72,16 +72,6 @@ function listPositions({ object, operations }: WrittenPatch): readonly Position[
       return { keys: keys.slice(0, depth), index, testsContent: !isNamed };
     });
   });
-}
-
-/** A field without a template line of its own is constant only if all of the field around it is. */
-function readField({ rendering }: RenderedUnit, object: RenderedObject, keys: KeyPath): PrintedField | undefined {
-  for (let depth = keys.length; depth > 0; depth--) {
-    const source = object.sources.get(toJsonPointer(keys.slice(0, depth)));
-    const printed = source && rendering.readPrintedField?.(String(keys[depth - 1]), source);
-    if (printed !== undefined) return depth === keys.length ? printed : { ...printed, fixedItems: [] };
-  }
-  return undefined;
 }
 
 function nameValues(printed: PrintedField | undefined): string {

@@ -2,7 +2,9 @@
  * Guesses the entry of a list or map of the values from which a loop has printed an item, by the scalars that both have.
  * A new entry is modelled on that of a neighbouring item. The loops may be nested, and an item may be a line of a text.
  */
+
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
 import { asMap, isCollection, isList, isMap, listAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { Hunk } from "../../../../shared/hunks/hunks.ts";
 import { type KeyPath, valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
@@ -15,10 +17,8 @@ interface Node {
 
 /** Lists the versions of `values` that may end one difference of the rendered `object`, the likeliest first. */
 export function listEntryEdits(values: Value, object: Value, hunk: Hunk): readonly Value[] {
-  const { kind, path, items, file: rendered, live: wanted } = hunk;
-  const keys = path.map((element) =>
-    element.kind === "index" ? Number(element.index) : element.kind === "field" ? element.name : "",
-  );
+  const { kind, items, file: rendered, live: wanted } = hunk;
+  const keys = toHunkKeys(hunk);
   if (kind === "order") return [];
   if (rendered !== undefined && wanted !== undefined)
     return isCollection(wanted) ? [] : listScalarEdits(values, rendered, wanted, items);
@@ -49,6 +49,10 @@ export function listEntryEdits(values: Value, object: Value, hunk: Hunk): readon
     .toSorted((a, b) => b.entry.share - a.entry.share)
     .flatMap(({ item, offset, entry }) => addSibling(values, entry, offset, item, toItem(key, wanted)) ?? []);
   return [...asOptionalField, ...asSibling];
+}
+
+export function toHunkKeys({ path }: Hunk): KeyPath {
+  return path.map((element) => (element.kind === "index" ? Number(element.index) : (getFieldName(element) ?? "")));
 }
 
 function listScalarEdits(values: Value, rendered: Value, wanted: Value, items: readonly Value[]): readonly Value[] {
@@ -155,7 +159,7 @@ function addSibling(values: Value, entry: Node, offset: number, model: Value, wa
  * Replaces each scalar of an entry by what `wanted` has where `model` shows that scalar. One that it does not show, such
  * as a switch, stays. One whose place `wanted` lacks goes, as does a further entry of an inner list.
  */
-function imitate(entry: Value, model: Value, wanted: Value): Value | undefined {
+export function imitate(entry: Value, model: Value, wanted: Value): Value | undefined {
   const places = listScalarNodes(model);
   const scalars = listTexts(entry);
   const usedPlaces = new Set<Node>();

@@ -2,9 +2,10 @@
  * Changes what a template prints in a loop, in the list or map of the values that the loop runs over. It ends one
  * difference after the other, and keeps each guess of `loopEntries.ts` whose rendering comes closer.
  */
+
 import { basename } from "node:path";
 import { isCollection, isList, isMap, mapValues, someString, type Value } from "../../../../shared/fieldpath/value.ts";
-import { listHunks } from "../../../../shared/hunks/hunks.ts";
+import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
 import { listLeaves, printContent } from "../../../../shared/hunks/pairItems.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
@@ -16,8 +17,10 @@ import type { Candidate, CandidateEdit, CandidateTexts, EditedText, RenderedFiel
 import { describeRemoval, toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";
 import { writeValues } from "./chartValues.ts";
+import { guessFirstEntries } from "./emptyLoops.ts";
 import { subtractItems } from "./listValues.ts";
-import { listEntryEdits } from "./loopEntries.ts";
+import { listEntryEdits, toHunkKeys } from "./loopEntries.ts";
+import { readPrintedField } from "./templateLine.ts";
 import { listDifferingWrites } from "./tracedValues.ts";
 import type { Guess } from "./valueSlots.ts";
 import { listValuesLocations, type YamlLocation } from "./valuesLocation.ts";
@@ -75,17 +78,27 @@ async function findLoopEdits(
   let rendered = splitTexts(object.value);
   let remainingGuesses = maxGuesses;
 
+  async function render(guess: Value): Promise<Value | undefined> {
+    const [edit] = write(guess);
+    if (edit === undefined || remainingGuesses-- <= 0) return undefined;
+    const texts = new Map([...earlierTexts, [edit.file, edit.text]]);
+    const edited = findSameObject(await unit.renderEdited({ texts, trace: "objects" }), object.value);
+    return edited && splitTexts(edited.value);
+  }
+
+  async function* listGuesses(hunk: Hunk): AsyncGenerator<Value> {
+    const guesses = new Map(listEntryEdits(values, rendered, hunk).map((guess) => [printContent(guess), guess]));
+    yield* [...guesses.values()].slice(0, maxGuessesPerDifference);
+    const loops = readPrintedField(unit, object, toHunkKeys(hunk).slice(0, -1))?.loops ?? [];
+    yield* guessFirstEntries(values, rendered, hunk, loops, render);
+  }
+
   async function endDifference(): Promise<boolean> {
     const [hunk] = listHunks({ file: rendered, live: wanted }).filter(({ kind }) => kind !== "order");
     // Charts often pass a value to `tpl`, and a live value must never become template code.
     if (hunk === undefined || someString(hunk.live ?? null, (text) => text.includes("{{"))) return false;
-    const guesses = new Map(listEntryEdits(values, rendered, hunk).map((guess) => [printContent(guess), guess]));
-    for (const guess of [...guesses.values()].slice(0, maxGuessesPerDifference)) {
-      const [edit] = write(guess);
-      if (edit === undefined || remainingGuesses-- <= 0) continue;
-      const texts = new Map([...earlierTexts, [edit.file, edit.text]]);
-      const edited = findSameObject(await unit.renderEdited({ texts, trace: "objects" }), object.value);
-      const result = edited && splitTexts(edited.value);
+    for await (const guess of listGuesses(hunk)) {
+      const result = await render(guess);
       if (result === undefined || countDifferences(result, wanted) >= countDifferences(rendered, wanted)) continue;
       values = guess;
       rendered = result;

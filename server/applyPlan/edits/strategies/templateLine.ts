@@ -1,7 +1,10 @@
-/** Finds the line of the user's own template that prints a field. */
+/** Finds the line of a template that prints a field. */
+
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
+import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
-import type { FieldSource, RenderedObject } from "../../../desiredState/render/public.ts";
+import type { FieldSource, PrintedField, RenderedObject } from "../../../desiredState/render/public.ts";
 import { isWithin } from "../../../io/files/public.ts";
 
 export interface OwnTemplateLine {
@@ -39,4 +42,18 @@ export function readTemplateValue({ text, value }: OwnTemplateLine): { readonly 
   const code = commentStart < 0 ? written : written.slice(0, commentStart).trimEnd();
   const isQuoted = code.length > 1 && /^["']/.test(code) && code.endsWith(code.charAt(0));
   return isQuoted ? { start: value.start + 1, code: code.slice(1, -1) } : { start: value.start, code };
+}
+
+/** What the template prints at `keys`. A field without a line of its own has the facts of the nearest field around it. */
+export function readPrintedField(
+  { rendering }: RenderedUnit,
+  object: RenderedObject,
+  keys: KeyPath,
+): PrintedField | undefined {
+  for (let depth = keys.length; depth > 0; depth--) {
+    const source = object.sources.get(toJsonPointer(keys.slice(0, depth)));
+    const printed = source && rendering.readPrintedField?.(String(keys[depth - 1]), source);
+    if (printed !== undefined) return depth === keys.length ? printed : { ...printed, fixedItems: [] };
+  }
+  return undefined;
 }

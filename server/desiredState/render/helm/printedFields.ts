@@ -2,10 +2,18 @@
  * Reads which values a template prints into one field, whatever they are today. A rendering cannot show that: an empty
  * loop or a false condition leaves no trace in it.
  */
-import type { FieldSource, PrintedField } from "../model.ts";
+
+import type { FieldSource, PrintedField, PrintingLoop } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
-import { findValueReferences, type ParsedTemplateLine, parseTemplate } from "./templateSyntax.ts";
+import {
+  findValueReferences,
+  listOpenBlocks,
+  type ParsedTemplateLine,
+  parseTemplate,
+  readControlKeyword,
+  type TemplateAction,
+} from "./templateSyntax.ts";
 
 /** Implements `Rendering.readPrintedField`. */
 export function readPrintedField(
@@ -26,6 +34,7 @@ export function readPrintedField(
     isConstant: !lines.some(readsValues),
     valueNames: [...new Set(references.map((keys) => keys.join(".")).filter((name) => name !== ""))],
     fixedItems: readsValues(keyLine) ? [] : listFixedItems(body),
+    loops: listLoops(laterLines, body.length),
   };
 }
 
@@ -74,6 +83,40 @@ function listFixedItems(body: readonly ParsedTemplateLine[]): PrintedField["fixe
     if (isStructural) break;
   }
   return items;
+}
+
+/** The loops that start in the first `bodyLength` lines. One over the dot runs over the value of the `with` before it. */
+function listLoops(lines: readonly ParsedTemplateLine[], bodyLength: number): readonly PrintingLoop[] {
+  const actions = lines.flatMap((line) => line.actions);
+  const bodyEnd = lines[bodyLength - 1]?.end ?? 0;
+  return actions.flatMap((action, index) => {
+    if (action.start >= bodyEnd || readControlKeyword(action) !== "range") return [];
+    const source = /\s\.\s*-?\}\}$/.test(action.code)
+      ? actions.slice(0, index).findLast((earlier) => readControlKeyword(earlier) === "with")
+      : action;
+    const valueKeys = findValueReferences(source?.code ?? "").at(-1);
+    if (valueKeys === undefined) return [];
+    const inner: TemplateAction[] = [];
+    for (const later of actions.slice(index)) {
+      inner.push(later);
+      if (listOpenBlocks(inner).length === 0) break;
+    }
+    const listMatches = (texts: readonly string[], pattern: RegExp): readonly string[] => [
+      ...new Set(texts.flatMap((text) => [...text.matchAll(pattern)].map(([, name = ""]) => name))),
+    ];
+    const innerLines = lines.filter(({ start }) => start > action.start && start < (inner.at(-1)?.end ?? 0));
+    return {
+      valueKeys,
+      entryKeys: listMatches(
+        inner.slice(1).map(({ code }) => code),
+        /(?:\$\w{1,99}|(?<![\w)$]))\.([a-z]\w*)/g,
+      ),
+      printedKeys: listMatches(
+        innerLines.map((line) => line.textWithActionsBlanked),
+        /^[ -]*(\w+):/g,
+      ),
+    };
+  });
 }
 
 /** A variable, the dot and a named template may all stand for values. Helm's other built-in objects do not. */
