@@ -166,7 +166,9 @@ test.each(shapes)("Remove is offered exactly where it works: %s", async (shape) 
     for (const [caretIndex, caret] of listCarets(text, field.keys).entries()) {
       const actions = await editor.fixes(uri, { start: caret, end: caret }, []);
       const context = JSON.stringify({ draw, caret, titles: actions.map(({ title }) => title) }) + text;
-      const [removal, second] = actions.filter(({ title }) => title.match(/^Remove (\S+)/)?.[1]?.includes(name));
+      const [removal, second] = actions.filter(
+        ({ data, title }) => data?.intent === "leave" && title.match(/^Remove (\S+)/)?.[1]?.includes(name),
+      );
       expect(second, context).toBeUndefined();
       expect(removal, context).toBeDefined();
       expect(removal?.disabled === undefined, context).toBe(works);

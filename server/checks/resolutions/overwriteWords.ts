@@ -3,7 +3,10 @@
 import { listHunks } from "../../../shared/hunks/hunks.ts";
 import { isMultiLineText } from "../../../shared/hunks/lines.ts";
 import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
-import { attributeCollectionChanges } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import {
+  attributeCollectionChanges,
+  mergeWithLiveValue,
+} from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { getDisputeWords } from "./disputeWords.ts";
 import type { Dispute } from "./model.ts";
@@ -15,14 +18,17 @@ export function describeOverwrite(dispute: Dispute, name: string): string {
   const back = authorship.changedBy === "them" ? " back" : "";
   if (authorship.changedBy === "me" && lostItems === undefined) return `gets your ${name}`;
   if (field.live === undefined) return `gets ${name}${back}`;
+  const changes = attributeCollectionChanges(snapshot, field);
+  const canMerge =
+    authorship.changedBy === "both-apart" || (changes?.isProven === true && authorship.changedBy !== "them");
+  const merged = canMerge ? mergeWithLiveValue(snapshot, field) : undefined;
   const hunks =
-    authorship.changedBy === "both-apart" && authorship.merged !== undefined
-      ? listHunks({ file: field.sent, live: authorship.merged })
-      : listFieldHunks(snapshot, field).filter(({ changedBy }) => changedBy !== "me");
+    merged === undefined
+      ? listFieldHunks(snapshot, field).filter(({ changedBy }) => changedBy !== "me")
+      : listHunks({ file: field.sent, live: merged });
   const onlyAdds = hunks.length > 0 && hunks.every(({ live }) => live === undefined);
   if (isMultiLineText(field.live) && lines !== undefined)
     return onlyAdds ? `gets ${lines.theirs} of ${name}${back}` : `loses their ${lines.theirs} of ${name}`;
-  const changes = attributeCollectionChanges(snapshot, field);
   if (changes === undefined) return `loses its ${name}`;
   if (lostItems !== undefined) {
     const otherCount = hunks.length - changes.lacks.length;

@@ -3,6 +3,7 @@
  * manager makes to their objects. Each line knows the changes whose choices may touch it.
  */
 import fc from "fast-check";
+import type { Intent } from "../../../shared/intents.ts";
 
 export type Keys = readonly (string | number)[];
 
@@ -13,9 +14,7 @@ export interface ForeignChange {
   /** The parent that a removal may take out as a whole. */
   readonly parent?: Keys;
   /** The choices that the menu must have as edits. */
-  readonly offers: readonly ("Take theirs" | "Remove")[];
-  /** What the reason for a missing Take theirs must say. */
-  readonly obstacle?: RegExp;
+  readonly offers: readonly Intent[];
 }
 
 export interface Line {
@@ -107,7 +106,7 @@ spec:
           image: ${hasAnchors ? "&image " : ""}web:1.4 ${movesInitImageToo ? "⟨image⟩" : ""}
       containers:
         - name: web
-          image: ${hasAnchors ? "*image" : "web:1.4 ⟨image⟩"}
+          image: ${hasAnchors ? `*image${movesInitImageToo ? "" : " ⟨image⟩"}` : "web:1.4 ⟨image⟩"}
           ${args}
           env: ⟨-logLevel⟩
             - name: LOG_LEVEL ⟨-logLevel⟩
@@ -120,14 +119,13 @@ spec:
           readinessProbe:
             ${readiness}
             periodSeconds: 5 ⟨period⟩`;
-  const both = ["Take theirs", "Remove"] as const;
+  const both = ["take-theirs", "leave"] as const;
   const setAt = (keys: Keys, value: unknown, offers: ForeignChange["offers"] = both) => ({
     places: [keys],
     value,
     offers,
   });
   const annotation = (key: string): Keys => ["metadata", "annotations", key];
-  const isImageShared = hasAnchors && !movesInitImageToo;
   return {
     lines: template.split("\n").flatMap((line, index) => addComments(line, index, drawn.comments)),
     changes: {
@@ -139,12 +137,11 @@ spec:
       image: {
         places: [[...web, "image"], ...(movesInitImageToo ? [[...pod, "initContainers", 0, "image"]] : [])],
         value: "web:1.5",
-        offers: isImageShared ? [] : ["Take theirs"],
-        ...(isImageShared && { obstacle: /anchor &image/ }),
+        offers: ["take-theirs"],
       },
       workers: { ...setAt([...web, "args", 1], "--workers=8"), parent: [...web, "args"] },
       portName: setAt([...web, "ports", 0, "name"], "http-web"),
-      period: setAt([...web, "readinessProbe", "periodSeconds"], 7, hasAnchors ? ["Take theirs"] : both),
+      period: setAt([...web, "readinessProbe", "periodSeconds"], 7, hasAnchors ? ["take-theirs"] : both),
       logLevel: { ...setAt([...web, "env", 0, "value"], "debug", []), parent: [...web, "env"] },
     },
   };

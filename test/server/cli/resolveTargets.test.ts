@@ -62,13 +62,21 @@ test("the core group is named only beside an object of the same kind and name in
 
 test("a HelmRelease's drift rule has the live namespace, and its post-renderer the rendered one", () => {
   const patchTarget = { group: "apps", kind: "Deployment", name: "web" };
-  const field = { object: null, keys: ["spec", "replicas"], identity: blueTarget, patchTarget, unitObjects: [] };
+  const removalPatch = "- op: remove\n  path: /spec/replicas\n";
+  const field = {
+    object: null,
+    keys: ["spec", "replicas"],
+    identity: blueTarget,
+    patchTarget,
+    unitObjects: [],
+    removalPatch,
+  };
   const { patch, withRemoval } = handOverFromHelmRelease(
     fromPlainJson({ spec: { driftDetection: { mode: "enabled" } } }),
     field,
   );
   expect(withRemoval?.[0]?.item).toEqual(fromPlainJson({ paths: ["/spec/replicas"], target: blueTarget }));
-  const patches = [{ target: patchTarget, patch: "- op: remove\n  path: /spec/replicas\n" }];
+  const patches = [{ target: patchTarget, patch: removalPatch }];
   expect(patch?.additions[0]?.item).toEqual(fromPlainJson({ kustomize: { patches } }));
 });
 

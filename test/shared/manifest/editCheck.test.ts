@@ -66,7 +66,7 @@ test.each([
 
 test.each([
   ["a scalar", "z: &z p\na: *z\n", "q", "z: &z p\na: q\n"],
-  ["a list", "z: &z [p]\na: *z\n", ["p", "q"], "z: &z [p]\na:\n  - p\n  - q\n"],
+  ["a list", "z: &z [p]\na: *z\n", ["p", "q"], "z: &z [p]\na:\n- p\n- q\n"],
   ["a map", "z: &z {k: 1, l: 1}\na: *z # own\n", { k: 2, l: 1 }, "z: &z {k: 1, l: 1}\na: # own\n  <<: *z\n  k: 2\n"],
   ["a map with CRLF", "z: &z {k: 1}\r\na: *z\r\n", { k: 2 }, "z: &z {k: 1}\r\na:\r\n  <<: *z\r\n  k: 2\r\n"],
   ["a map that loses a key", "z: &z {k: 1, l: 1}\na: *z\n", { l: 1 }, "z: &z {k: 1, l: 1}\na:\n  l: 1\n"],

@@ -8,7 +8,13 @@ import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapsh
 import { truncate } from "../../../../shared/util/text.ts";
 import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
 import type { UnitBuild } from "../builds.ts";
-import type { MovedItem } from "./patchFixes.ts";
+
+/** A list item that a patch or a rule addresses by a position that is no longer its own. */
+export interface MovedItem {
+  readonly listKeys: KeyPath;
+  readonly from: number;
+  readonly to: number;
+}
 
 export function findLiveObject({ file }: UnitBuild, sources: SnapshotDependencies, object: Value): Value | undefined {
   const { kind, name, namespace } = readObjectKey(object);

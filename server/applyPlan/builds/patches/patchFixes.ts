@@ -6,12 +6,7 @@ import { asMap, isList, listAt, stringAt, type Value, valueAt, withEntry } from 
 import { listItemTests } from "../../../../shared/manifest/itemTests.ts";
 import { removeValueFromYamlText } from "../../../../shared/manifest/keyPaths.ts";
 import { withChartDigest } from "../../../../shared/manifest/postRendererTexts.ts";
-import {
-  type KeyPath,
-  parseYamlDocumentAt,
-  setValueInYamlText,
-  valueAtKeyPath,
-} from "../../../../shared/manifest/setValue.ts";
+import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import {
   digestChartValues,
@@ -21,7 +16,8 @@ import {
   toTextFix,
 } from "../../../desiredState/deployers/public.ts";
 import type { OverriddenField, PatchEntry, PatchedChartObject } from "../../../desiredState/render/public.ts";
-import { rewritePatch } from "../../edits/strategies/overlayPatch.ts";
+import { rewritePatch } from "../../edits/strategies/patchText.ts";
+import type { MovedItem } from "./movedItems.ts";
 import { mergePinnedText, nameKeptChanges } from "./pinnedTexts.ts";
 
 /** An entry with the text of its patches.yaml. */
@@ -29,13 +25,6 @@ export interface WrittenEntry {
   readonly file: string;
   readonly text: string;
   readonly entry: PatchEntry;
-}
-
-/** A list item that a patch or a rule addresses by a position that is no longer its own. */
-export interface MovedItem {
-  readonly listKeys: KeyPath;
-  readonly from: number;
-  readonly to: number;
 }
 
 /** Drops what the entry does to these fields. An entry of version 0.5.0 may keep other changes too, which stay. */
@@ -153,10 +142,9 @@ function moveOperations(operations: readonly Value[], moves: readonly MovedItem[
   });
 }
 
-function writeOperations({ file, text, entry }: WrittenEntry, operations: readonly Value[]): string | undefined {
+function writeOperations({ text, entry }: WrittenEntry, operations: readonly Value[]): string | undefined {
   if (!isList(entry.patch)) return undefined;
-  const place = { file, offset: text.length, keys: ["patches", entry.index, "patch"] };
-  return rewritePatch(place, operations, new Map([[file, text]]))?.text;
+  return rewritePatch(text, text.length, ["patches", entry.index, "patch"], operations);
 }
 
 function isTest(operation: Value): boolean {

@@ -12,7 +12,7 @@ import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
 import { readPointer } from "../../../desiredState/deployers/public.ts";
 import type { PrintedField } from "../../../desiredState/render/public.ts";
 import type { WrittenPatch } from "../candidate.ts";
-import { readPrintedField } from "../strategies/templateLine.ts";
+import { findPrintedField } from "../strategies/templateLine.ts";
 import type { Effect } from "./policy.ts";
 
 export function judgePatch(unit: RenderedUnit, patch: WrittenPatch | undefined): readonly Effect[] {
@@ -39,7 +39,7 @@ function explainFedText(unit: RenderedUnit, { object, changes }: WrittenPatch): 
     const before = valueAtKeyPath(object.value, keys);
     // Several words on one line, such as a program's options, are a text too.
     if (value === undefined || typeof before !== "string" || !/\S[\s,]+\S/.test(before)) continue;
-    const printed = readPrintedField(unit, object, keys);
+    const printed = findPrintedField(unit, object, keys);
     if (!printed?.isConstant) return `a patch would freeze a text that the chart builds from ${nameValues(printed)}`;
   }
   return undefined;
@@ -47,7 +47,7 @@ function explainFedText(unit: RenderedUnit, { object, changes }: WrittenPatch): 
 
 function explainFedList(unit: RenderedUnit, patch: WrittenPatch): string | undefined {
   for (const { keys, index, testsContent } of listPositions(patch)) {
-    const printed = readPrintedField(unit, patch.object, keys);
+    const printed = findPrintedField(unit, patch.object, keys);
     const item = printed?.fixedItems[index];
     if (printed?.isConstant || (item !== undefined && (item.isConstant || !testsContent))) continue;
     return `a patch would go by position in ${nameKey(keys)}, which the chart builds from ${nameValues(printed)}`;

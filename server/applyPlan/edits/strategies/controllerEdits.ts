@@ -25,7 +25,7 @@ import {
 } from "../candidate.ts";
 import { listJsonPatchOperations } from "./jsonPatch.ts";
 import { toRemovalChanges } from "./overlayEdits.ts";
-import { printPatch } from "./overlayPatch.ts";
+import { printPatch } from "./patchText.ts";
 import { listPatchBodies } from "./postRendererEdits.ts";
 import { toTargetObject } from "./targets.ts";
 

@@ -20,7 +20,7 @@ import { writeValues } from "./chartValues.ts";
 import { guessFirstEntries } from "./emptyLoops.ts";
 import { subtractItems } from "./listValues.ts";
 import { listEntryEdits, toHunkKeys } from "./loopEntries.ts";
-import { readPrintedField } from "./templateLine.ts";
+import { findPrintedField } from "./templateLine.ts";
 import { listDifferingWrites } from "./tracedValues.ts";
 import type { Guess } from "./valueSlots.ts";
 import { listValuesLocations, type YamlLocation } from "./valuesLocation.ts";
@@ -89,7 +89,7 @@ async function findLoopEdits(
   async function* listGuesses(hunk: Hunk): AsyncGenerator<Value> {
     const guesses = new Map(listEntryEdits(values, rendered, hunk).map((guess) => [printContent(guess), guess]));
     yield* [...guesses.values()].slice(0, maxGuessesPerDifference);
-    const loops = readPrintedField(unit, object, toHunkKeys(hunk).slice(0, -1))?.loops ?? [];
+    const loops = findPrintedField(unit, object, toHunkKeys(hunk).slice(0, -1))?.loops ?? [];
     yield* guessFirstEntries(values, rendered, hunk, loops, render);
   }
 

@@ -8,14 +8,12 @@ import {
   isList,
   isMap,
   listAt,
-  listScalars,
   stringAt,
   type Value,
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
-import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { jsonPointerToFieldPath } from "../../../../shared/typed/atPath.ts";
 import { truncateStart } from "../../../../shared/util/text.ts";
@@ -28,6 +26,7 @@ import type { CandidateTexts, EditedText } from "../candidate.ts";
 import type { OverlayChanges, OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "../renderedFix.ts";
 import { listJsonPatchOperations } from "./jsonPatch.ts";
 import { extendMergePatch, type PatchedObject } from "./mergePatch.ts";
+import { printPatch, rewritePatch } from "./patchText.ts";
 import {
   findOverlayDocument,
   hasNamesake,
@@ -223,7 +222,7 @@ function extendExistingPatch(
   const isSetEarlier = ({ file }: FieldSource): boolean =>
     file === patch.file || file === fix.object.sources.get("")?.file || !isWithin(file, path.dirname(overlay.file));
   const value = extendMergePatch({ ...patched, isSetEarlier }, patch.value, fix.changes);
-  return value === undefined ? undefined : rewritePatch(patch, value, texts);
+  return value === undefined ? undefined : editPatch(patch, value, texts);
 }
 
 function addMergePatch(
@@ -255,7 +254,7 @@ function extendJsonPatch(
   const isRepeatedTest = (operation: Value): boolean =>
     stringAt(operation, "op") === "test" && existing.some((other) => equalValues(other, operation));
   const operations = listJsonPatchOperations(fix).filter((operation) => !isRepeatedTest(operation));
-  return rewritePatch(patch, [...existing, ...operations], texts);
+  return editPatch(patch, [...existing, ...operations], texts);
 }
 
 function selectsOnlyObject({ build, object }: OverlayChanges, selection: Selection, patch: OverlayPatch): boolean {
@@ -297,21 +296,9 @@ function listPatches(overlay: LocatedYamlValue, texts: CandidateTexts): readonly
   });
 }
 
-/** Edits the text of a patch until it has the value, so that its comments stay. */
-export function rewritePatch(
-  { file, offset, keys }: YamlLocation,
-  value: Value,
-  texts: CandidateTexts,
-): EditedText | undefined {
-  const fileText = texts.get(file) ?? "";
-  const inlinePatch =
-    keys.length === 0 ? undefined : valueAtKeyPath(parseYamlDocumentAt(fileText, offset)?.value, keys);
-  const patchText = typeof inlinePatch === "string" ? inlinePatch : fileText;
-  const edited = setValueInYamlText(patchText, keys.length === 0 ? offset : patchText.length, [], value);
-  if (edited === undefined) return undefined;
-  const text =
-    keys.length === 0 ? edited : setValueInYamlText(fileText, offset, keys, keepLastLineBreak(edited, value));
-  return text === undefined ? undefined : { file, text };
+function editPatch(place: YamlLocation, value: Value, texts: CandidateTexts): EditedText | undefined {
+  const text = rewritePatch(texts.get(place.file) ?? "", place.offset, place.keys, value);
+  return text === undefined ? undefined : { file: place.file, text };
 }
 
 export function appendPatch(
@@ -322,24 +309,4 @@ export function appendPatch(
   const entryKeys = ["patches", listAt(overlay.value, "patches").length];
   const text = setValueInYamlText(texts.get(overlay.file) ?? "", overlay.offset, entryKeys, fromPlainJson(patchEntry));
   return text === undefined ? undefined : { file: overlay.file, text };
-}
-
-export function printPatch(patch: Value): string {
-  const text = printYaml(patch, { indent: 2, indentSeq: true });
-  return endsWithLineBreak(patch) ? keepLastLineBreak(text, patch) : text.trimEnd();
-}
-
-/**
- * Kustomize trims a patch, and with it the last line break of a block scalar at its end. A comment keeps that line
- * break inside.
- */
-function keepLastLineBreak(text: string, patch: Value): string {
-  if (!endsWithLineBreak(patch) || text.trimEnd().endsWith(lineBreakComment)) return text;
-  return `${text}${text.endsWith("\n") ? "" : "\n"}${lineBreakComment}`;
-}
-
-const lineBreakComment = "# This line keeps the line break above.";
-
-function endsWithLineBreak(patch: Value): boolean {
-  return String(listScalars(patch).at(-1)).endsWith("\n");
 }

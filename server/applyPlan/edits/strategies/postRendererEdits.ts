@@ -36,7 +36,8 @@ import type { Candidate, CandidateTexts } from "../candidate.ts";
 import type { OverlayChanges } from "../renderedFix.ts";
 import { listJsonPatchOperations } from "./jsonPatch.ts";
 import { extendMergePatch } from "./mergePatch.ts";
-import { appendPatch, printPatch } from "./overlayPatch.ts";
+import { appendPatch } from "./overlayPatch.ts";
+import { printPatch } from "./patchText.ts";
 import { readYamlDocuments, toPatchTarget } from "./targets.ts";
 
 /** Whether the release has a post-renderer of ours, or can get one. */

@@ -45,7 +45,7 @@ export function readTemplateValue({ text, value }: OwnTemplateLine): { readonly 
 }
 
 /** What the template prints at `keys`. A field without a line of its own has the facts of the nearest field around it. */
-export function readPrintedField(
+export function findPrintedField(
   { rendering }: RenderedUnit,
   object: RenderedObject,
   keys: KeyPath,

@@ -212,11 +212,7 @@ test("the first fix that does not say that it drops an edit keeps it", () => {
       ({ snapshot, path, value }, base, manager) => {
         const conflicting = edit(write(apply(snapshot), path, `${value}-theirs`, manager), path, `${value}-mine`, base);
         const applied = apply(
-          takeAndApply(
-            conflicting,
-            path,
-            readMenu(conflicting, path, ({ title }) => !title.includes("your edit")).first,
-          ),
+          takeAndApply(conflicting, path, readMenu(conflicting, path, ({ dropsEdit }) => !dropsEdit).first),
         );
         expect(readField(applied, readLive(applied).object, path)).toBe(`${value}-mine`);
       },

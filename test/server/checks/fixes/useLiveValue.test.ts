@@ -73,14 +73,16 @@ test.each([
     "spec:\n  tolerations: # @ops=Update\n    - key: b\n    - key: a",
   ],
   ["a masked value", "kind: Secret\ndata:\n  a: Yg==", "data:\n  a: YQ== # @ops=Update"],
-  [
-    "a value that is used elsewhere too",
-    "kind: ConfigMap\ndata:\n  a: &a new\n  b: *a",
-    "data:\n  a: old # @ops=Update",
-  ],
 ])("%s is left alone", async (_, manifest, live) => {
   expect((await readMenuIds(`\n//- manifest\n${manifest}\n//- live\n${live}\n`)).join()).not.toContain("take-theirs");
 });
+
+test("the other uses of an anchored value keep it", () =>
+  checkResolution(
+    "\n//- manifest\nkind: ConfigMap\ndata:\n  a: &a new\n  b: *a\n//- live\ndata:\n  a: old # @ops=Update\n",
+    "take-theirs",
+    "kind: ConfigMap\ndata:\n  a: &a old\n  b: new\n",
+  ));
 
 test("missing keys of an atomic map are appended", () =>
   checkResolution(

@@ -110,7 +110,7 @@ async function openFile(workspaceFiles: Readonly<Record<string, string>>, name =
   const listTitles = async (place: string): Promise<readonly string[]> =>
     (await listActions(place)).map(({ title }) => title);
   const findRemoval = async (place: string): Promise<CodeAction | undefined> =>
-    (await listActions(place)).find(({ title }) => /^Remove (?!all )/.test(title));
+    (await listActions(place)).find(({ data }) => data?.intent === "leave");
   return { editor, uri, listActions, listTitles, findRemoval };
 }
 
@@ -216,7 +216,7 @@ describe("the light bulb", () => {
 
 test("Remove all starts with everything ticked except the user's own items", async () => {
   const { editor, listActions } = await openFile(files);
-  const removeAll = (await listActions("dedi|cated")).find(({ title }) => title.startsWith("Remove all"));
+  const removeAll = (await listActions("dedi|cated")).find(({ data }) => data?.fix === "remove-unowned");
   expect(removeAll?.title).toBe("Remove all fields I don't own (3)…");
   const { rows, removal } = await requestReview(editor, removeAll?.command?.arguments?.[0]);
   expect(rows.map(({ chosen, remarks }) => `${chosen === undefined ? "☐" : "☑"} ${remarks.join(" · ")}`)).toEqual([

@@ -227,7 +227,7 @@ test("the fix for all fields lists only removals, with the clicked field first a
   const editor = await open(manifest, { connected: [] });
   const line = manifest.split("\n").findIndex((text) => text.includes("256Mi"));
   const actions = await actionsAt(editor, line, "quickfix", undefined, manifest.split("\n")[line]?.indexOf("memory"));
-  const removeAll = actions.find(({ title }) => title === "Remove all fields I don't own (4)…");
+  const removeAll = actions.find(({ title }) => title === "Remove all fields I don't own (2)…");
   const shown = await preview(editor, removeAll?.command?.arguments?.[0]);
   expect(shown.removal).toEqual({ tickedCount: 2, rest: undefined });
   expect(shown.rows.map(({ name }) => name)).toEqual([
@@ -248,7 +248,7 @@ test("another manager's field with the live value is removed by one edit", async
   const { replicas } = parse(read("changedFiles/export/live.yaml")).spec;
   const editor = await open(manifest.replace("replicas: 2", `replicas: ${replicas}`));
   const actions = await actionsAt(editor, 8, "quickfix");
-  const removals = actions.filter(({ title }) => title.startsWith("Remove replicas"));
+  const removals = actions.filter(({ data }) => data?.intent === "leave");
   expect(removals.map((action) => editor.edited(uri, action))).toEqual([withoutReplicas]);
 });
 

@@ -67,7 +67,12 @@ test("a resolution that fails its simulation leaves the lens once typing pauses"
     () => listLensCommands(workspace, uri),
     (commands) => !commands.some(({ title }) => title.includes(remove)),
   );
-  expect(lenses.map(({ title }) => title)).toEqual(["$(error) Conflict with the HPA", `${keepMine}…`, "Compare"]);
+  expect(lenses.map(({ title }) => title)).toEqual([
+    "$(error) Conflict with the HPA",
+    `${takeTheirs}…`,
+    `${keepMine}…`,
+    "Compare",
+  ]);
 });
 
 test("an edit by hand starts without a choice, and force waits until every conflict of the file has one", async () => {
