@@ -146,12 +146,16 @@ export const damagedTexts: readonly DamagedText[] = [
     edit: ["&image web:1.4", "&image web:1.5"],
   },
   {
-    name: "a value that only one use of its anchor has gets the reason",
+    name: "a value that only the anchor's own place has leaves the old one to its alias",
     manifest: anchoredImage,
     isClientSide: true,
     changes: { "/spec/template/spec/initContainers/0/image": "web:1.5" },
     line: "image: &image",
-    title: /^Take theirs: the anchor &image would also change containers\[web\]\.image$/,
+    title: /^Take theirs/,
+    edit: [
+      "web:1.4\n      containers:\n        - name: web\n          image: *image",
+      "web:1.5\n      containers:\n        - name: web\n          image: web:1.4",
+    ],
   },
   {
     name: "a renamed port keeps its comments",
