@@ -264,8 +264,18 @@ export interface ResolvedField {
   readonly line?: string | undefined;
 }
 
+/** The `data` of a quick fix, which says what it does whatever its title is. */
+export interface QuickFixData {
+  /** Set for a choice in a contested field, also for one that is refused. */
+  readonly intent?: Intent | undefined;
+  /** Set for a choice that discards the user's edit of the field. */
+  readonly dropsEdit?: true | undefined;
+  /** The kind of any other fix, such as "remove-unowned". */
+  readonly fix?: string;
+}
+
 /** The `data` of a disabled quick fix that the extension shows all the same. */
-export interface RefusedFixData {
+export interface RefusedFixData extends QuickFixData {
   /** A title that does not read like an offer: "Can't remove image: a container needs one". */
   readonly refusal: string;
 }

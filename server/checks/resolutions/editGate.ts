@@ -12,7 +12,6 @@ import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findAdmissionChange, mayDifferByAdmission } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { findValueMark, type ValueMark } from "../../../shared/ownership/prediction/valueMarks.ts";
 import type { Dispute, Proposal } from "./model.ts";
-import { explainSharedWrite } from "./sharedTexts.ts";
 
 /** Says why one of these values must not be written; undefined if all may be. */
 export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValueWrite[]): string | undefined {
@@ -24,16 +23,12 @@ export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValue
 }
 
 /**
- * Like `findWriteRefusal`, and also refuses to take admission's value for somebody's change, or to change other fields
- * through an anchor. `keep-mine` and `leave` copy nothing from the cluster, so they always pass.
+ * Like `findWriteRefusal`, and also refuses to take admission's value for somebody's change.
+ * `keep-mine` and `leave` copy nothing from the cluster, so they always pass.
  */
 export function findProposalRefusal(dispute: Dispute, { intent, writes = [] }: Proposal): string | undefined {
   if (intent === "keep-mine" || intent === "leave") return undefined;
-  return (
-    findWriteRefusal(dispute.snapshot, writes) ??
-    findAdmissionRefusal(dispute, writes) ??
-    explainSharedWrite(dispute.snapshot, writes)
-  );
+  return findWriteRefusal(dispute.snapshot, writes) ?? findAdmissionRefusal(dispute, writes);
 }
 
 function findAdmissionRefusal(

@@ -44,7 +44,6 @@ export {
 export { listDeployingUnits } from "./deployingUnits.ts";
 export { adviseOnOtherCluster, type Destination, type OtherCluster, type Placement } from "./destination.ts";
 export {
-  createRemovalPatch,
   type FieldHandover,
   type ListAddition,
   type ObjectSelector,

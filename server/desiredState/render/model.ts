@@ -101,6 +101,8 @@ export interface Rendering {
   readonly storedValues?: "read" | "unknown" | "unread" | "discarded";
   /** For a chart: lists the values that may stop its templates from printing a key, whose field has this source. */
   readonly listFieldSwitches?: (key: string, source?: FieldSource) => readonly ChartSwitch[];
+  /** For a chart: what its template prints below a key. Undefined unless the source leads to a line with that key. */
+  readonly readPrintedField?: (key: string, source: FieldSource) => PrintedField | undefined;
   /**
    * For a chart: returns the objects that Helm prints with these values on top of the release's own, or undefined if it
    * fails. That takes one run and checks nothing, so it serves only to rule out guesses. CRDs may be left out, unless
@@ -232,6 +234,26 @@ export interface ValuesProbe {
    * inconclusive, or if the limit on runs of Helm is reached.
    */
   hasEffect(keys: readonly string[]): Promise<boolean | undefined>;
+}
+
+/** How a field depends on the chart's values, by its template alone. */
+export interface PrintedField {
+  /** Whether no value can change it. */
+  readonly isConstant: boolean;
+  /** The dotted keys of the values that its lines name. A named template or a variable may read further ones. */
+  readonly valueNames: readonly string[];
+  /** For a list: its first items, as far as no value can move them. */
+  readonly fixedItems: readonly { readonly isConstant: boolean }[];
+  readonly loops: readonly PrintingLoop[];
+}
+
+/** A `range` over a value. */
+export interface PrintingLoop {
+  readonly valueKeys: readonly string[];
+  /** The keys that it reads of an entry. */
+  readonly entryKeys: readonly string[];
+  /** The keys that it prints. */
+  readonly printedKeys: readonly string[];
 }
 
 /** A chart value that template conditions test. Setting `keys` to `value` flips those conditions. */

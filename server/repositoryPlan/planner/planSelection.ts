@@ -8,6 +8,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../../applyPlan/liveState/public.ts";
@@ -146,8 +147,10 @@ async function renderAndPlan(
 
   // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and
   // spelling.
-  const writtenInputs =
-    unit.source.kind === "kustomization" ? inputs.filter((input) => isManifestAppliedAsWritten(planner, input)) : [];
+  const writtenInputs = (unit.source.kind === "kustomization" ? inputs : [])
+    .filter((input) => isManifestAppliedAsWritten(planner, input))
+    // A generated manifest is patched in the overlay, which only its rendering or its deployer leads to.
+    .filter(({ text }) => unit.deployer !== undefined || !isGeneratedFile(text));
   const releaseReads = createHelmReleaseReader(planner, unit, options);
   const render = (trace: "objects" | "fields", tracedText?: string): Promise<RenderedUnit> =>
     planner

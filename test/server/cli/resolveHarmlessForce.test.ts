@@ -148,7 +148,7 @@ describe("a value in another notation", () => {
   test.each([
     ["an edit by hand", "@kubectl-edit=Update", "1024Mi", "keep-mine"],
     ["a manager that may apply it again", "@tuner", "1024Mi", "take-theirs"],
-    ["such a manager, if the file cannot be edited", "@tuner", "&size 1024Mi\n    limits.memory: *size", "keep-mine"],
+    ["such a manager, at an anchor", "@tuner", "&size 1024Mi\n    limits.memory: *size", "take-theirs"],
   ])("is forced unasked, unless only the live spelling holds: %s", async (_, owner, size, intent) => {
     const [field] = (await setUpQuota(owner, size).runJson("resolve")).fields;
     expect(listRecommended(field)).toEqual([intent]);

@@ -20,11 +20,11 @@ import type { Rule } from "../rule.ts";
  * lists apart by fewer fields than the API server does: the ports of a Service by their number alone. So a UDP port
  * replaces the TCP port of the same number.
  *
- * Only plain `kubectl apply`, Argo CD without server-side apply and Helm 3 do this, and only when they change the list.
- * Creating the object works.
+ * Only plain `kubectl apply`, Argo CD without server-side apply and a client-side Helm upgrade do this, and only when
+ * they change the list. Creating the object works.
  *
- * What to do: apply it with `--server-side`. If the old client-side entry conflicts with that, the finding says to
- * force it once. An item that the live object lists twice also comes back with a second apply.
+ * What to do: apply it with `--server-side`, or with Helm 4 and `--server-side=true`. If the old client-side entry
+ * conflicts with that, the finding says to force it once. An item that the live object lists twice also comes back with a second apply.
  */
 export const lostItem: Rule = {
   code: "lost-item",
@@ -93,7 +93,10 @@ export function countLiveCopies({ live, kind }: Snapshot, itemPath: FieldPath): 
 
 /** Explains the patch merge key, such as "kubectl apply tells ports apart by number alone". */
 function describeMergeKey(snapshot: Snapshot, itemPath: FieldPath): string {
-  const tool = getClientSideToolName(snapshot.applier, snapshot.names);
+  const { applier, names } = snapshot;
+  // Helm 4 patches a release from Helm 3 in the same way.
+  const tool =
+    applier.decided && applier.with === "helm3" ? "a client-side upgrade" : getClientSideToolName(applier, names);
   const listName = formatShortFieldPath(itemPath.slice(-2, -1));
   const mergeKey = findPatchMergeKey(snapshot, itemPath) ?? "";
   return `${tool} tells ${listName} apart by ${/port$/i.test(mergeKey) ? "number" : mergeKey} alone`;

@@ -28,6 +28,7 @@ import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "
 import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner, LookupReader } from "./model.ts";
 import { markNullDependentFields } from "./nullDefaults.ts";
 import { markPassedValues } from "./passedValues.ts";
+import { readPrintedField } from "./printedFields.ts";
 import { isRepeatable } from "./probe.ts";
 import type { Release } from "./release.ts";
 import { findOversizedRelease } from "./releaseSize.ts";
@@ -217,6 +218,7 @@ export function createChartRenderer(): ChartRenderer {
         ...storedValuesFacts,
         ...(layers.some(({ hasCredentials }) => hasCredentials) && { hasStoredCredentials: true }),
         listFieldSwitches: (key, source) => listFieldSwitches(loadedInputs, key, source),
+        readPrintedField: (key, source) => readPrintedField(loadedInputs, key, source),
         probeValues: () => createValuesProbe(inputs, (changes) => runHelm(inputs, changes, options)),
         ...(helmMajor !== undefined && { helmMajor }),
       };
