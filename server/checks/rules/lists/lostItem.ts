@@ -24,7 +24,8 @@ import type { Rule } from "../rule.ts";
  * they change the list. Creating the object works.
  *
  * What to do: apply it with `--server-side`, or with Helm 4 and `--server-side=true`. If the old client-side entry
- * conflicts with that, the finding says to force it once. An item that the live object lists twice also comes back with a second apply.
+ * conflicts with that, the finding says to force it once. An item that the live object lists twice also comes back
+ * with a second apply.
  */
 export const lostItem: Rule = {
   code: "lost-item",
