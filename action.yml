@@ -11,8 +11,8 @@ inputs:
     description: A Git revision to compare with instead of a cluster, so that the job needs no credentials.
     default: ""
   fail-on:
-    description: The lowest severity that fails the step (error, warning, information, hint or never), or data-loss for errors and findings that destroy data.
-    default: error
+    description: What fails the step. data-loss is an error or a loss of data, and error lets a loss pass. The others are warning, information, hint and never.
+    default: data-loss
   args:
     description: Further arguments of kubectl ownership check, one per line. --kustomize, --helm and --helmfile take the place of path.
     default: ""

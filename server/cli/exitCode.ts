@@ -5,6 +5,12 @@ import type { CheckOptions } from "./flags/arguments.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
 import { printLine } from "./terminal/printable.ts";
 
+const defaultFailOn = "data-loss";
+
+export function failsOnLoss({ failOn = defaultFailOn }: Pick<CheckOptions, "failOn">): boolean {
+  return failOn !== "error" && failOn !== "never";
+}
+
 /** Prints the problem as an error, and returns the exit code. */
 export function failWith(
   { stderr }: Pick<CliEnvironment, "stderr">,
@@ -22,7 +28,7 @@ export function failWith(
 export function chooseExitCode(
   run: PlanRun,
   options: Pick<CheckOptions, "strict" | "live" | "base" | "failOn">,
-  willFail: boolean = failsCheck(getRunVerdict(run), options.failOn ?? "error"),
+  willFail: boolean = failsCheck(getRunVerdict(run), options.failOn ?? defaultFailOn),
 ): number {
   const { hasInvalidInput, uncheckedCount, hasFailedRead, dryRuns } = getRunVerdict(run);
   if (hasInvalidInput) return exitCodes.usage;
@@ -35,10 +41,10 @@ export function chooseExitCode(
 const severities = ["error", "warning", "information", "hint"] as const;
 
 function failsCheck(verdict: ApplyVerdict, failOn: NonNullable<CheckOptions["failOn"]>): boolean {
-  const { dryRuns, hasUnwaivedFailure, hasDataLossFinding, findingCounts } = verdict;
+  const { dryRuns, hasUnwaivedFailure, loss, findingCounts } = verdict;
   if (dryRuns.isAnyRefused) return true;
   if (failOn === "never") return false;
-  if (hasUnwaivedFailure) return true;
-  if (failOn === "data-loss") return findingCounts.error > 0 || hasDataLossFinding;
+  if (hasUnwaivedFailure || (loss !== undefined && failsOnLoss({ failOn }))) return true;
+  if (failOn === "data-loss") return findingCounts.error > 0;
   return severities.slice(0, severities.indexOf(failOn) + 1).some((severity) => findingCounts[severity] > 0);
 }

@@ -16,6 +16,7 @@ import { type CliEnvironment, exitCodes } from "./model.ts";
 import { provideAbortSignalAny } from "./process/abortSignalAny.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./process/heapLimits.ts";
 import { findInstalledDocs, readInstalledVersion } from "./process/installation.ts";
+import { createWriter } from "./process/output.ts";
 import { runCommandLine } from "./run.ts";
 import type { Menu } from "./terminal/menu.ts";
 import { printLine } from "./terminal/printable.ts";
@@ -29,9 +30,6 @@ cleanUpOnSignals();
 allowBlockingReads();
 setShellForPlatform(process.platform, process.env);
 
-// Exit if output cannot be written, as with a closed pipe (`… | head`) or a full disk.
-for (const stream of [process.stdout, process.stderr]) stream.on("error", () => process.exit(exitCodes.unwritten));
-
 let prompt: CliEnvironment["ask"];
 let isStdinTaken = false;
 
@@ -39,7 +37,7 @@ const terminal = {
   variables: process.env,
   isStdinTerminal: isatty(0),
   stderrTerminal: process.stderr.isTTY === true,
-  stderr: (text: string) => process.stderr.write(text),
+  stderr: createWriter(process.stderr),
 };
 // Shell completion runs while the user types a command line, so a plugin must neither print nor ask.
 const signIn = process.argv[2] === completionRequest ? undefined : createTerminalSignIn(terminal, () => isStdinTaken);
@@ -50,7 +48,7 @@ const environment: Omit<CliEnvironment, "cwd"> = {
   isStdoutTerminal: process.stdout.isTTY === true,
   // A pseudo-terminal without a size reports 0.
   columns: process.stdout.columns || undefined,
-  stdout: (text) => process.stdout.write(text),
+  stdout: createWriter(process.stdout),
   stdin() {
     isStdinTaken = true;
     return readStream(process.stdin, maxInputBytes);

@@ -50,7 +50,7 @@ export interface CliEnvironment {
 /** The exit codes, documented in docs/ci.md. Precedence: usage, findings, unreachable. */
 export const exitCodes = {
   clean: 0,
-  /** There is an error finding or, with `--strict`, an object that could not be checked. */
+  /** A finding reaches `--fail-on`, or with `--strict` an object could not be checked. */
   findings: 1,
   /** Invalid usage or unreadable input. */
   usage: 2,
@@ -105,6 +105,8 @@ export interface PlanRun {
    * files.
    */
   readonly hasOnlyAffectedUnits?: boolean;
+  /** Whether a loss of data fails the run. */
+  readonly failsOnLoss?: boolean;
   /** False where some input could not be read. */
   readonly isComplete: boolean;
 }

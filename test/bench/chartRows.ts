@@ -56,7 +56,7 @@ async function contestedChartRows(time: Bench["time"]): Promise<readonly Row[]> 
     );
   const [check = 0, resolve = 0, helm = 0] = await measureInTurns(
     3,
-    () => runOurs("check", /4 errors/),
+    () => runOurs("check", /4 conflicts/),
     // A search that gives up would be quick, so each field must get the choice that needs one.
     () => runOurs("resolve", /(?:\[take-theirs\].*){4}4 open fields/s),
     () => run(`helm upgrade operator operator-1.0.0.tgz ${flags} --dry-run=server`, /pending-upgrade/),

@@ -25,7 +25,7 @@ export async function verifyRows({ root, server, write, time }: Bench): Promise<
     const flags = ["--server-side", "-f", ".", "--kubeconfig", path.join(root, "distant")];
     const [ours = 0, kubectl = 0] = await measureInTurns(
       3,
-      () => time("verify", [...cli, "check", "--verify", ...flags], /50 to update; no findings/),
+      () => time("verify", [...cli, "check", "--verify", ...flags], /will succeed: 50 to update/),
       () => time("verify", ["kubectl", "diff", ...flags], /main:2/),
     );
     return [

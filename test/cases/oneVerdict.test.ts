@@ -13,6 +13,7 @@ import { buildPreview } from "../../server/editor/views/preview.ts";
 import { buildUnitTree } from "../../server/editor/views/unitTree.ts";
 import type { Cluster } from "../../server/io/cluster/ports.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
+import { allClear } from "../support/allClear.ts";
 import { cli } from "../support/cli.ts";
 import { liveCluster } from "../support/cluster.ts";
 import { folderWith } from "../support/folder.ts";
@@ -52,7 +53,7 @@ async function showEverywhere({ manifest, live, manager, force = false }: Input)
     const run = (format: string): ReturnType<typeof cli> =>
       cli(`check -f a.yaml -o ${format}${force ? " --force-conflicts" : ""}`, { cwd: root, client: createCluster() });
     const check = async (format: string): Promise<string> => (await run(format)).stdout;
-    const { stdout: text, stderr } = await run("text");
+    const { stdout: text } = await run("text");
     const hovers = await Promise.all(
       [...manifest.matchAll(/^kind:/gm)].map(({ index }) => session.hoverAt("a.yaml", index)),
     );
@@ -65,7 +66,6 @@ async function showEverywhere({ manifest, live, manager, force = false }: Input)
       tree: buildUnitTree(plans.map((plan) => ({ unit: plan.unit, sourcedPlans: [{ plan }] }))),
       preview: JSON.stringify(buildPreview(plans, { uri: "a.yaml" })),
       text,
-      stderr,
       json: JSON.parse(await check("json")) as JsonReport,
       check,
     };
@@ -101,8 +101,7 @@ describe("all recorded cases", () => {
   afterAll(() => expect([...icons]).toEqual(expect.arrayContaining(["unchanged", "changes", "fails", "information"])));
 
   test.each(inputs)("%s has the same verdict in the editor and the command line", async (_, input) => {
-    const { plans, status, lenses, hovers, diagnostics, tree, preview, text, stderr, json, check } =
-      await showEverywhere(input);
+    const { plans, status, lenses, hovers, diagnostics, tree, preview, text, json } = await showEverywhere(input);
     icons.add(status?.icon);
     const objects = plans.flatMap((plan) => plan.objects);
     const hasGap = plans.some(({ gaps, leftOut }) => gaps.length > 0 || leftOut.some(({ broken }) => broken));
@@ -110,19 +109,14 @@ describe("all recorded cases", () => {
 
     expect(status?.icon === "unchanged").toBe(isAllClear);
     expect(tree.length > 0 && tree.every(({ outcome }) => outcome === "unchanged")).toBe(isAllClear);
-    expect(/: \d+ unchanged(;|$)/m.test(text.trimEnd().split("\n").at(-1) ?? "") && !text.includes("will fail")).toBe(
-      isAllClear,
-    );
-    const verdict = (await check("plan")).split("\n\n").at(-1) ?? "";
-    if (!isAllClear) expect(verdict).not.toContain("Nothing changes");
+    const verdict = text.split("\n\n").at(-1) ?? "";
+    expect(verdict.includes("Nothing changes")).toBe(isAllClear);
     expect(verdict.includes("will fail")).toBe(objects.some(({ action }) => action === "fail"));
     if (hasGap || objects.some(({ action }) => action === "notChecked")) expect(verdict).toMatch(/Not known|will fail/);
     if (!isAllClear)
       expect([status?.text, ...lenses, ...hovers, preview].join("\n")).not.toMatch(/no change|would change nothing/i);
-    if (text.includes("no findings"))
+    if (allClear.test(text))
       expect([hasGap, objects.filter(({ action }) => ["fail", "notChecked"].includes(action))]).toEqual([false, []]);
-
-    if (text.includes("no findings")) expect(stderr).not.toMatch(/^not checked/m);
 
     expect(json.units.flatMap((unit) => unit.objects.map(({ action }) => action))).toEqual(
       objects.map(({ action }) => action),
@@ -150,15 +144,12 @@ test("an object that Argo CD recreates on each sync is to be replaced", async ()
 });
 
 test("a hook beside an unchanged object is to be created", async () => {
-  const { status, lenses, hovers, tree, text, stderr } = await showEverywhere(readInput("hook"));
-  expect(stderr).not.toContain("not checked");
+  const { status, lenses, hovers, tree, text } = await showEverywhere(readInput("hook"));
+  expect(text).not.toContain("not checked");
   expect(status).toMatchObject({ icon: "changes", text: "1 to create · test" });
   expect(lenses).toEqual(["ConfigMap settings is unchanged · 1 to create"]);
   expect(hovers[0]).toContain("ConfigMap settings is unchanged · 1 to create");
-  expect([tree[0]?.description, text]).toEqual([
-    "1 to create, 1 unchanged",
-    expect.stringContaining("1 to create, 1 unchanged"),
-  ]);
+  expect([tree[0]?.description, text]).toEqual(["1 to create, 1 unchanged", expect.stringContaining(": 1 to create.")]);
 });
 
 test("a healthy file has one lens", async () => {
@@ -202,7 +193,7 @@ spec:
   const live = manifest.replace("spec:\n", `  managedFields: [${entries.join(", ")}]\nspec:\n  replicas: 9\n`);
   const { status, tree, text, json, check } = await showEverywhere({ manifest, live: [live], manager: "helm" });
   expect(status).toMatchObject({ icon: "information", text: "1 unchanged, 1 not checked · test" });
-  expect(text).not.toContain("no findings");
+  expect(text).not.toMatch(allClear);
   const ciReports = await Promise.all(["markdown", "github", "gitlab", "sarif"].map(check));
   for (const output of [status?.tooltip, JSON.stringify(tree), text, JSON.stringify(json.units), ...ciReports])
     expect(output).toContain("may also cut replicas from 9 to 1");
@@ -214,7 +205,7 @@ test.each([
     "size: 1, items: [{name: a, size: 2}]",
     "1 to update, 1 not checked",
   ],
-  ["no such list", "size: 2", "1 to update; no findings"],
+  ["no such list", "size: 2", "will succeed: 1 to update."],
 ])("a change to a kind without a schema may conflict if it has %s", async (_, spec, summary) => {
   const thing = (metadata: string, fields: string): string =>
     `apiVersion: unknown.dev/v1\nkind: Thing\nmetadata: {name: a, namespace: shop${metadata}}\nspec: {${fields}}\n`;

@@ -62,10 +62,10 @@ test.concurrent.each([
     const commit = "git init -q; git add -A; git -c user.name=dev -c user.email=dev@example.com commit -qm first";
     expect(await run(`${commit}; ${apply} -n ${tool}`)).toMatchObject({ code: 0 });
 
-    const { code, stdout, stderr } = await ask(`check ${input} --verbose`);
-    expect([code, stdout]).toEqual([0, expect.stringContaining("3 unchanged; no findings")]);
+    const { code, stdout } = await ask(`check ${input} --verbose`);
+    expect([code, stdout]).toEqual([0, expect.stringContaining("Nothing changes: 3 object")]);
     expect(stdout).toMatch(/Job \S*a\n(?: {2}= .*\n)* {2}= .*image +stays, from admission, probably/);
-    expect(stderr.match(/note: admission/g)).toHaveLength(1);
+    expect(stdout.match(/^i admission/gm)).toHaveLength(1);
     const again = await run(`${apply} -n ${tool} >&2; kubectl get jobs -n ${tool} -o jsonpath={..generation}`);
     expect(again).toMatchObject({ code: 0, stdout: "1 1 1" });
     if (tool !== "helm") {

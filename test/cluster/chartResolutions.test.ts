@@ -204,8 +204,8 @@ webhooks:
     kubectl(`patch ${target} --type=json --field-manager=cert-manager-cainjector -p ${patch}`);
   await inject();
   const { stdout: report } = await run("check");
-  expect(report).toMatch(/warning: .*caBundle/);
-  expect(report).not.toMatch(/error|will fail/);
+  expect(report).toMatch(/! .*caBundle/);
+  expect(report).not.toMatch(/✗|will fail/);
   const { steps } = JSON.parse((await run("resolve --choose caBundle=leave --write -o json")).stdout);
   const flags = steps.flatMap((step: { arguments?: string[] }) => step.arguments ?? []);
   if (helm === "helm4") await installPlugin();
@@ -270,7 +270,7 @@ data:
     await fill("dHdv");
     await upgrade(flags);
     expect(await readKeys()).toBe("dHdv dHdv dHdv");
-    expect((await run(["check", ...flags].join(" "))).stdout).not.toMatch(/error|warning/);
+    expect((await run(["check", ...flags].join(" "))).stdout).not.toMatch(/^ *[✗!] /m);
 
     await upgrade(flags, "web", `${namespace}-new`);
     expect((await kubectl("get secrets -o name", `${namespace}-new`)).includes("serving")).toBe(isInstalled);
@@ -661,7 +661,7 @@ spec:
       const readPodName = (name: string): Promise<string> =>
         kubectl(`get service/${name} -o jsonpath={.spec.selector.pod}`);
       await failOver("web-1");
-      if (helm === "helm4") expect((await run("check")).stdout).toMatch(/help: .*lookup/);
+      if (helm === "helm4") expect((await run("check --verbose")).stdout).toMatch(/ To .*lookup/);
       expect((await run("resolve --choose selector=leave -o json")).stdout).toMatch(/"addsLookup": ?true/);
       expect(await run("resolve --choose selector=leave --write")).toMatchObject({ code: 0 });
       await upgrade();
@@ -680,7 +680,7 @@ spec:
       const { kubectl, run } = await installProject({ chart, isPacked: false, helm });
       await kubectl("set image deploy/web app=example.test/app:1.1 --field-manager=web-operator");
       await kubectl('patch service/web --field-manager=web-operator -p {"spec":{"selector":{"pod":"b"}}}');
-      expect((await run("check")).stdout).toMatch(/help: .*lookup.*your later edits of it are not applied/);
+      expect((await run("check --verbose")).stdout).toMatch(/ To .*lookup.*your later edits of it are not applied/);
       const result = JSON.parse((await run("resolve --yes -o json")).stdout);
       expect(result).toMatchObject({ open: 2, steps: [] });
       for (const { resolutions } of result.fields)

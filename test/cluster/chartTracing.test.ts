@@ -21,6 +21,6 @@ test("a new version that drops a key and adds a CRD is rendered once", async () 
   subscribe("child_process", record);
   const { stdout } = await run("check -- helm upgrade queue queue-1.0.0.tgz");
   unsubscribe("child_process", record);
-  expect(stdout).toContain("[skipped-crds]");
+  expect(stdout).toContain("crds/");
   expect(children.filter(({ spawnargs }) => spawnargs.includes("template"))).toHaveLength(1);
 });

@@ -52,9 +52,9 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
     "Helm 3 may also cut replicas from 5 to 1, the default",
   );
   for (const flags of [["--released", "released.yaml"], ["--read-release"]]) {
-    const { stdout } = await run("check", ["-f", "left.yaml", ...flags]);
-    expect(stdout).toContain("Apply will cut replicas from 5 to 1, the default: it is no longer in the file");
-    expect(stdout).toContain("help: See rules/removes-field.md in the manual");
+    const { stdout } = await run("check", ["-f", "left.yaml", "--verbose", ...flags]);
+    expect(stdout).toContain("the default: it is no longer in the file");
+    expect(stdout).toContain("See rules/removes-field.md in the manual");
   }
 
   await release(left);

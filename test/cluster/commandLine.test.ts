@@ -58,18 +58,17 @@ function check(...args: string[]): Promise<{ code: number | null; stdout: string
   );
 }
 
-/** The lines below "kubectl will answer". */
+/** The lines below "will answer". */
 function answerIn(stdout: string): string {
-  const [, indented = ""] = /kubectl will answer:\n((?: {2}.*\n)+)/.exec(stdout) ?? [];
-  return indented.trimEnd().replace(/^ {2}/gm, "");
+  const [, indented = ""] = /will answer:\n((?: {4}.*\n)+)/.exec(stdout) ?? [];
+  return indented.trimEnd().replace(/^ {4}/gm, "");
 }
 
-test("a conflict prints a code frame and exits 1, and kubectl fails too", async () => {
+test("a conflict prints its row and exits 1, and kubectl fails too", async () => {
   const result = await check("-f", "refused.yaml", "--context", "reader", "--verbose");
   expect(result).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/replicas: 3\s+.*\^{8}/),
-    stderr: expect.stringMatching(/^applies server-side as ci: /m),
+    stdout: expect.stringMatching(/✗ replicas .*assumed to be applied server-side as ci /s),
   });
   expect(result.stdout).toContain("kube-controller-manager");
   const kubectl = await kubectlApply(cluster, refused, "ci");
@@ -134,12 +133,12 @@ test("the JSON report has each object's verdict, and the conflict message that k
 });
 
 test.each([
-  { title: "clean", args: ["-f", "clean.yaml", "--context", "reader"], code: 0, says: /^applies server-side as ci: / },
+  { title: "clean", args: ["-f", "clean.yaml", "--context", "reader"], code: 0, says: /will succeed|Nothing changes/ },
   {
     title: "the same with force",
     args: ["-f", "refused.yaml", "--field-manager", "ci", "--force-conflicts"],
     code: 0,
-    says: /^$/,
+    says: /^The apply .* will overwrite/m,
   },
   { title: "no such file", args: ["-f", "nothing.yaml"], code: 2, says: /nothing\.yaml/ },
   { title: "a closed port", args: ["-f", "clean.yaml", "--context", "closed"], code: 3, says: /127\.0\.0\.1:1/ },
@@ -147,7 +146,7 @@ test.each([
   { title: "an unknown token", args: ["-f", "clean.yaml", "--context", "signedOut"], code: 3, says: /Unauthorized/ },
 ])("exit code $code: $title", async ({ args, code, says }) => {
   const result = await check(...args);
-  expect(result.stderr).toMatch(says);
+  expect(result.stdout + result.stderr).toMatch(says);
   expect(result.code).toBe(code);
 });
 
@@ -156,37 +155,37 @@ test.each([
     title: "as predicted",
     args: ["-f", "clean.yaml"],
     code: 0,
-    says: /^Deployment checked: As expected, the cluster would accept it/m,
+    says: /^✗ Deployment checked: As expected, the cluster would accept it/m,
   },
   {
     title: "a rejection that matches the prediction",
     args: ["-f", "refused.yaml"],
     code: 1,
-    says: /^Deployment checked: As expected, the cluster would refuse it: Apply failed with 1 conflict/m,
+    says: /^✗ Deployment checked: As expected, the cluster would refuse it: Apply failed with 1 conflict/m,
   },
   {
     title: "a new object with server defaults",
-    args: ["-f", "new.yaml"],
+    args: ["-f", "new.yaml", "--verbose"],
     code: 0,
-    says: /^Deployment new: As expected, the cluster would accept it and fill in \d+ fields\n(?: {2}.+\n)* {2}\.spec\.replicas: 1 by default/m,
+    says: /^i Deployment new: As expected, the cluster would accept it and fill in \d+ fields\n(?: {4}.+\n)* {4}\.spec\.replicas: 1 by default/m,
   },
   {
     title: "an unpredicted validation failure",
     args: ["-f", "invalid.yaml"],
     code: 1,
-    says: /^Deployment checked: Not as expected: the cluster would refuse it: Deployment.apps "checked" is invalid: /m,
+    says: /^✗ Deployment checked: Not as expected: the cluster would refuse it: Deployment.apps "checked" is invalid: /m,
   },
   {
-    title: "the summary counts refusals",
+    title: "the verdict follows a refusal",
     args: ["-f", "invalid.yaml"],
     code: 1,
-    says: /^Apply will fail: .*1 refused by the server/m,
+    says: /^The apply .* will fail/m,
   },
   {
     title: "--strict needs the dry run",
     args: ["-f", "clean.yaml", "--context", "reader", "--strict"],
     code: 1,
-    says: /1 without a dry run/,
+    says: /^\? Deployment \w+: Not verified/m,
   },
   {
     title: "no dry run without patch permission",

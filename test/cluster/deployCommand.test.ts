@@ -57,7 +57,7 @@ test("on a terminal, the stored values are used without a question", async () =>
       ask: (question) => expect.unreachable(question),
     });
   expect(await check("")).toMatchObject({ ...clean, stderr: expect.stringContaining("with the stored values") });
-  expect((await check("--read-release=false ")).stderr).toContain("Add --read-release");
+  expect((await check("--read-release=false ")).stdout).toContain("Add --read-release");
 });
 
 test("a first install asks nothing", async () => {

@@ -73,12 +73,8 @@ test("a patch without a path does not apply the whole repository", async () => {
 });
 
 test.each([
-  ["a file that is no manifest", "resources: [a.yaml, b.yaml]", /base\/b\.yaml:1:1: error: .*\[build-fails\]/],
-  [
-    "an object that occurs twice",
-    "resources: [a.yaml, ../other]\nnameSuffix: x",
-    /other\/a\.yaml:4:\d+: error: .*\[build-fails\]/,
-  ],
+  ["a file that is no manifest", "resources: [a.yaml, b.yaml]", /^✗ .*\n +base\/b\.yaml/m],
+  ["an object that occurs twice", "resources: [a.yaml, ../other]\nnameSuffix: x", /^✗ .*\n +other\/a\.yaml:4\n/m],
 ])("kustomize's error for %s names the user's files", async (_, kustomization, reason) => {
   const { root } = folderWith({
     "live.yaml": configMap("none"),

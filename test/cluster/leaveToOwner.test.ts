@@ -456,8 +456,8 @@ test("a packed chart gets the value that switches the field off", { timeout: 180
     `  {{- with .Values.autoscaling }}\n  {{- if not .enabled }}\n  replicas: 2\n  {{- end }}\n  {{- end }}`,
   );
   const { root, upgrade, run } = await installPackedChart(namespace, chart(template), autoscaler);
-  expect((await run("check")).stdout).toContain(
-    "help: To leave it to the HPA, set autoscaling.enabled: true in prod.yaml",
+  expect((await run("check --verbose")).stdout).toContain(
+    "To leave it to the HPA, set autoscaling.enabled: true in prod.yaml",
   );
   await run("fix --unowned --write");
   expect(readFileSync(`${root}/prod.yaml`, "utf8")).toBe("team: books\nautoscaling:\n  enabled: true\n");

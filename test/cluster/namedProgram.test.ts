@@ -45,6 +45,6 @@ test.each([
 ] as const)("%s with %s is refused: %s", async (helm, flags, isRefused) => {
   const { run, shell } = await installPackedRelease(cluster, "helm4", chart);
   const command = `${linkHelm(helm, "helm")} ${upgrade} ${flags}`;
-  expect((await run(`check -- ${command}`)).stdout.includes("[refused-flag]")).toBe(isRefused);
+  expect((await run(`check --verbose -- ${command}`)).stdout.includes("[refused-flag]")).toBe(isRefused);
   expect((await shell(`${command} || echo refused`)).trimEnd().endsWith("refused")).toBe(isRefused);
 });

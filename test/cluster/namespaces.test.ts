@@ -85,7 +85,7 @@ test("a mismatch of -n and the manifest's namespace is reported exactly when kub
 });
 
 async function mismatches(manifest: string): Promise<number> {
-  return (await runCheck(manifest, "-n", "kube-system")).match(/\[namespace-mismatch\]/g)?.length ?? 0;
+  return (await runCheck(manifest, "-n", "kube-system", "--verbose")).match(/\[namespace-mismatch\]/g)?.length ?? 0;
 }
 
 async function runCheck(manifest: string, ...flags: readonly string[]): Promise<string> {

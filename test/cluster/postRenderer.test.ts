@@ -88,8 +88,8 @@ test("Helm 4 leaves a Secret's keys to its controller", { timeout }, async () =>
   await shell(fillCertificate);
   await expect(upgrade("")).rejects.toThrow("conflict");
   const { stdout: report } = await runOnChart("check");
-  expect(report.match(/: error: /g)).toHaveLength(1);
-  expect(report).toContain("\n  also data.server.key\n");
+  expect(report.match(/✗ /g)).toHaveLength(2);
+  expect(report).toContain("✗ server.key");
   const { code, stdout } = await runOnChart("resolve --choose-all queue=leave --write");
   expect(code, stdout).toBe(0);
   expect(stdout).not.toContain("Y2VydA==");
@@ -305,7 +305,7 @@ aggregationRule:
 rules: []
 `,
   });
-  const { stdout } = await runOnChart("check");
+  const { stdout } = await runOnChart("check --verbose");
   expect(stdout).toContain("[injected-placeholder]");
   expect(stdout).not.toContain("post-renderer");
   expect(JSON.parse((await runOnChart("resolve -o json")).stdout).fields).toEqual([]);

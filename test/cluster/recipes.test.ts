@@ -281,11 +281,11 @@ test("the GitLab job passes on the default branch, and its log says why a merge 
   commitOnBase({});
   expect(await runGitlabJob({})).toMatchObject({
     code: 0,
-    stderr: expect.stringMatching(/4 unchanged.*no findings\n$/),
+    stderr: expect.stringMatching(/^Nothing changes: 4 objects.*\n$/m),
   });
   commitOnBase({ ...changeOfAll, "deploy/manifests/web.yaml": web("replicas: many") });
   const { code, stderr, issues } = await runGitlabJob({ CI_MERGE_REQUEST_DIFF_BASE_SHA: baseCommit });
-  expect(stderr).toMatch(/replicas must be a number.*^Apply will fail/ms);
+  expect(stderr).toMatch(/replicas must be a number.*^The .* will fail/ms);
   expect(issues.slice(0, 2)).toMatchObject([
     { check_name: "wrong-type", severity: "critical" },
     { check_name: "removes-object" },
@@ -307,9 +307,9 @@ test("--as, --as-group and --as-uid reach the server", async () => {
     code: 0,
     stdout: expect.stringContaining("out of scope (not-permitted, unlisted-kinds)"),
   });
-  expect(stranger).toMatchObject({ code: 3, stderr: expect.stringContaining('User "ann" cannot get') });
-  expect(reader).toMatchObject({ code: 0, stdout: expect.stringContaining("1 unchanged") });
-  expect(nobody).toMatchObject({ code: 3, stderr: expect.stringContaining("add --as USER") });
+  expect(stranger).toMatchObject({ code: 3, stdout: expect.stringContaining('User "ann" cannot get') });
+  expect(reader).toMatchObject({ code: 0, stdout: expect.stringContaining("Nothing changes: 1 object") });
+  expect(nobody).toMatchObject({ code: 3, stdout: expect.stringContaining("add --as USER") });
 });
 
 test("the Makefile and the agent's hook stop a deployment that would undo a hotfix", async () => {

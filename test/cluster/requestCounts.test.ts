@@ -188,6 +188,6 @@ test("many units share their lists of policies", async () => {
   );
   const paths = proxy.requests.slice(start).map(({ path }) => path);
   console.info(`12 units in 6 namespaces: ${paths.length} requests`);
-  expect(stdout).toMatch(/ResourceQuota none allows 0 pods.*12 to create; 2 warnings/s);
+  expect(stdout).toMatch(/ResourceQuota none allows 0 pods.*12 to create, 2 warnings/s);
   expect(paths.filter(isForAdmission)).toHaveLength(names.length + 4);
 });

@@ -36,7 +36,7 @@ test.for(readdirSync(folder))("%s", async (name, { expect }) => {
   const line = sections.at(-1)?.options.slice(1).join(" ") ?? "";
   const { stdout } = await project.printReport(line);
   const report = stdout.replaceAll(project.root, "/repo").replaceAll(namespace, "shop");
-  expect(report).toContain(`[${path.basename(name, ".txt")}]`);
+  expect((await project.printReport(`--verbose ${line}`)).stdout).toContain(`[${path.basename(name, ".txt")}]`);
   await expect(example.replace(/(^\/\/- run [^\n]*\n).*/ms, (_, command) => command + report)).toMatchFileSnapshot(
     file,
   );

@@ -58,7 +58,7 @@ test("the annotation is advised in full, and fix writes it", async () => {
     cli(`${command} -f app.yaml --kubeconfig ${cluster.kubeconfig}`, { cwd: root, client: createCluster(), variables });
 
   const annotation = "argocd.argoproj.io/compare-options: ServerSideDiff=true";
-  expect((await run("check")).stdout).toContain(`help: Annotate the Application with "${annotation}"`);
+  expect((await run("check --verbose")).stdout).toContain(`Annotate the Application with "${annotation}"`);
   expect((await run("fix --write")).stderr).toContain("Changed 1 file");
   expect(readFileSync(path.join(root, "app.yaml"), "utf8")).toBe(application(`  annotations:\n    ${annotation}\n`));
   expect((await run("check")).stdout).not.toContain("stays-out-of-sync");

@@ -69,8 +69,8 @@ test.concurrent.each([
 
   write(file, job, config("a", "trace"), secret("s", "same"));
   const diff = await verify(`diff ${input}`);
-  expect(diff).toMatchObject({ code: 1, stderr: expect.stringContaining("1 to update, 2 unchanged") });
-  expect(diff.stderr).not.toMatch(/error|without a dry run/);
+  expect(diff).toMatchObject({ code: 1, stderr: expect.stringContaining("1 to update") });
+  expect(diff.stderr).not.toMatch(/✗|Not verified/);
   expect(diff.stdout.match(/^[+-] .*/gm)).toEqual(["-  level: info", "+  level: capped"]);
   expect(await server.must({ path: `/api/v1/namespaces/${tool}/configmaps/a` })).toMatchObject({
     data: { level: "info" },

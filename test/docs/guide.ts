@@ -50,9 +50,7 @@ export async function playGuide(guide: string, folder: string, run: (step: Step)
       if (isOurs && mayHaveChanged) stateNumber++;
       mayHaveChanged = !isOurs;
       const liveFile = isOurs ? path.join(getLiveFolder(guide), `${stateNumber}.yaml`) : undefined;
-      // The reader has a terminal, where the plan is the default.
-      const asOnTerminal = command.replace(/^kubectl ownership (?:check|diff) /, "$&-o plan ");
-      played += `$ ${command}\n${shortenOutput(await run({ command: asOnTerminal, output: lines.join("\n"), liveFile }))}`;
+      played += `$ ${command}\n${shortenOutput(await run({ command, output: lines.join("\n"), liveFile }))}`;
     }
     return played;
   }

@@ -1,13 +1,15 @@
 /**
  * The output of `kubectl ownership` in the guides is what it prints for their saved objects. After rewording, the
  * tests' `-u` updates the pages. After a change of a guide's steps, `node test/docs/record.ts GUIDE` records it on a
- * real server again.
+ * real server again. Each `check` also gives the same text and exit code on a terminal, in a pipe and in a pipeline.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import { expect } from "vitest";
 import { parse } from "yaml";
+import type { CliEnvironment } from "../../server/cli/model.ts";
 import { runCommandLine } from "../../server/cli/run.ts";
 import type { Cluster, ClusterSurvey } from "../../server/io/cluster/ports.ts";
 import { fromPlainJson, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
@@ -44,14 +46,32 @@ export async function expectRealOutput(guide: string, programs?: Programs): Prom
   const page = await playGuide(guide, cwd, async ({ command, output, liveFile }) => {
     if (liveFile === undefined) return output;
     replayedCount++;
-    return replayCommand(command, cwd, liveFile, variables);
+    const inPipe = await replayCommand(command, cwd, liveFile, { variables });
+    if (command.startsWith("kubectl ownership check ") && !command.includes(" | "))
+      for (const surroundings of [{ ...onTerminal, variables }, { variables: { ...variables, CI: "true" } }]) {
+        const { code, output } = await replayCommand(command, cwd, liveFile, surroundings);
+        expect([code, listWords(output)], command).toEqual([inPipe.code, listWords(inPipe.output)]);
+      }
+    return inPipe.output;
   });
   expect(replayedCount).toBeGreaterThan(0);
   await expect(page).toMatchFileSnapshot(getPageFile(guide));
 }
 
+const onTerminal = { isStdoutTerminal: true, isStdinTerminal: true, stderrTerminal: true, columns: 60 };
+
+/** What remains of an output without its colours and its wrapping. */
+function listWords(output: string): readonly string[] {
+  return stripVTControlCharacters(output).split(/\s+/);
+}
+
 /** Runs our command in this process. Of shell syntax it knows single quotes, `< FILE` and `| grep [-v] PATTERN`. */
-async function replayCommand(command: string, cwd: string, liveFile: string, variables: Variables): Promise<string> {
+async function replayCommand(
+  command: string,
+  cwd: string,
+  liveFile: string,
+  surroundings: Partial<CliEnvironment>,
+): Promise<{ readonly code: number; readonly output: string }> {
   const [, line = "", inputFile, grepFlag, pattern] =
     /^kubectl ownership (.*?)(?: < (\S+))?(?: \| grep (?:(-[Ev]) )?(.*))?$/.exec(command) ?? [];
   const savedText = line.includes("--base") ? "" : readFileSync(liveFile, "utf8");
@@ -64,9 +84,9 @@ async function replayCommand(command: string, cwd: string, liveFile: string, var
     const expression = new RegExp(unquote(pattern ?? ""));
     for (const printed of text.split(/(?<=\n)/)) if (expression.test(printed) !== (grepFlag === "-v")) print(printed);
   };
-  await runCommandLine((line.match(/'[^']*'|\S+/g) ?? []).map(unquote), {
+  const code = await runCommandLine((line.match(/'[^']*'|\S+/g) ?? []).map(unquote), {
     cwd,
-    variables,
+    variables: {},
     isStdoutTerminal: false,
     stdout: printMatchingLines,
     stderr: print,
@@ -74,8 +94,9 @@ async function replayCommand(command: string, cwd: string, liveFile: string, var
     now: () => now,
     cluster: async () => createSavedCluster(savedText, now),
     version: () => "1.2.3",
+    ...surroundings,
   });
-  return output;
+  return { code, output };
 }
 
 const unquote = (word: string): string => word.replace(/^'(.*)'$/, "$1");

@@ -41,9 +41,9 @@ test("the command line fetches only with --fetch for that host, and then works o
   expect(await check()).toContain(`--fetch=${host}`);
   expect(await check("--fetch=localhost")).toContain(`--fetch=localhost,${host}`);
   expect(repository.requests).toEqual([]);
-  expect(await check("--fetch=127.0.0.1")).toMatch(/values\.yaml:2:.*apply-conflict/);
+  expect(await check("--fetch=127.0.0.1")).toMatch(/conflicts with .*values\.yaml:2\n/);
   repository.close();
-  expect(await check()).toMatch(/values\.yaml:2:.*apply-conflict/);
+  expect(await check()).toMatch(/conflicts with .*values\.yaml:2\n/);
   expect(readdirSync(join(sandbox.workspace, "shop"))).toEqual(["Chart.yaml", "values.yaml"]);
 });
 
@@ -61,7 +61,7 @@ test("a run that is killed during a download leaves a usable cache", async () =>
   stalled.close();
   expect(readdirSync(join(getSourceCacheFolder(options.env), "entries"))).toEqual([]);
   for (const output of await Promise.all([check("--fetch=127.0.0.1"), check("--fetch=127.0.0.1")]))
-    expect(output).toContain("apply-conflict");
+    expect(output).toContain("conflicts with");
 });
 
 test.each([

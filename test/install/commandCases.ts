@@ -22,11 +22,11 @@ function frameMessage(message: object): string {
 
 export const casesByCommand: Readonly<Record<string, readonly CommandCase[]>> = {
   check: [
-    { args: "-f web.yaml --server-side", exitCode: 1, output: /web\.yaml:14.*apply-conflict|✗ image .* web\.yaml:14/ },
+    { args: "-f web.yaml --server-side", exitCode: 1, output: /✗ image .* web\.yaml:14/ },
     {
       args: "-- kubectl apply --server-side -f web.yaml",
       exitCode: 1,
-      output: /web\.yaml:14.*apply-conflict|✗ image .* web\.yaml:14/,
+      output: /✗ image .* web\.yaml:14/,
     },
     { args: "-f web.yaml --server-side --verify -o sarif", exitCode: 1, output: /"ruleId": ?"apply-conflict"/ },
   ],

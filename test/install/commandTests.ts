@@ -57,8 +57,8 @@ export function testInstalledFiles(openShell: ShellOpener): void {
     const options = { folder: cwd, environment: { ...env, PATH: hideTools(env.PATH ?? "") } };
     const args = [...conflictCheck, "-f", "overlay"];
     const { code, stdout, stderr } = await runProgram("kubectl-ownership", args, options);
-    expect(stdout, stderr).toMatch(/web\.yaml:14.*apply-conflict/);
-    expect(stdout + stderr).toMatch(/not checked: overlay.*neither kubectl nor kustomize was found/);
+    expect(stdout, stderr).toMatch(/conflicts with .*web\.yaml:14/);
+    expect(stdout + stderr).toMatch(/overlay.*: not checked: .*neither kubectl nor kustomize was found/);
     expect(code).toBe(1);
   });
 

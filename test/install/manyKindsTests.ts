@@ -99,7 +99,7 @@ export function testManyKinds(openShell: ShellOpener): void {
   }
 
   test.each(["", "--read-release=false "])("a first install leaves nothing open: check %s", async (flag) => {
-    expect(await check(`${flag}-- helm install new ./chart`)).toMatch(/12 to create; no findings/);
+    expect(await check(`${flag}-- helm install new ./chart`)).toMatch(/will succeed: 12 to create/);
   });
 
   test("an upgrade without the release finds a deletion, and says which it cannot find", async () => {
@@ -107,7 +107,7 @@ export function testManyKinds(openShell: ShellOpener): void {
       "chart/templates/accounts.yaml": "",
     });
     expect(output).toMatch(/3 to delete/);
-    expect(output).toMatch(/not checked: .*only the chart's kinds and common ones were searched/);
+    expect(output).toMatch(/ot checked: .*only the chart's kinds and common ones were searched/);
   });
 
   test.each(["new", "deployed"])("the editor opens the chart of release %s, and idles", async (name) => {

@@ -42,7 +42,7 @@ export function testSignIn(openShell: ShellOpener): void {
       await session.waitFor(deviceMessage);
       approveSignIn(folder);
       const { output, exitCode } = await session.finish();
-      expect(output).toContain("[apply-conflict]");
+      expect(output).toContain("conflicts with");
       expect(output).not.toContain(issuedToken);
       expect([exitCode, listRuns().length]).toEqual([1, 1]);
     });

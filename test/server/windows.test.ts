@@ -75,7 +75,7 @@ describe.each([
     const { root } = folderWith(files);
     const line = `check ${input} --live live.yaml --server-side --field-manager ci`;
     const expected = await cli(line, { cwd: root });
-    expect(expected.stdout).toContain("apply-conflict");
+    expect(expected.stdout).toContain("1 conflict");
     for (const name of Object.keys(files)) convert(path.join(root, name));
     expect(await cli(line, { cwd: root })).toEqual(expected);
   });

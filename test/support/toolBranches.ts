@@ -27,7 +27,6 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "shared/deployCommand/flagValues.ts",
     "shared/deployCommand/helpFlags.ts",
   ],
-  "A tool's error text is read or printed.": ["server/cli/reports/textReport.ts"],
   "A temporary file is recognized by the name that its tool gives it.": ["server/editor/kubectlEdit/editFiles.ts"],
   "A program is run with its own arguments.": [
     "server/desiredState/render/kustomize/runKustomize.ts",

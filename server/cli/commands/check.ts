@@ -12,14 +12,8 @@ import { type CliEnvironment, exitCodes } from "../model.ts";
 import { locateGuides } from "../reports/guideNote.ts";
 import { printMarkdown } from "../reports/markdown.ts";
 import { createDiffPlanRequest, type ReportedObjectDiff } from "../reports/objectDiffs.ts";
-import {
-  logFindings,
-  printReport,
-  type ReportOptions,
-  readReportOptions,
-  withDefaultFormat,
-} from "../reports/report.ts";
-import { createCheckRequest, printNextStep } from "../resolve/resolveStep.ts";
+import { logPlan, printReport, type ReportOptions, readReportOptions } from "../reports/report.ts";
+import { createCheckRequest } from "../resolve/resolveStep.ts";
 import { printLine } from "../terminal/printable.ts";
 
 interface CheckCommandOptions extends ReportOptions {
@@ -38,7 +32,7 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
     "Check your own Helm or kubectl command, which is never run": "-- helm upgrade web charts/web -f prod.yaml -n shop",
   },
   notes:
-    "Exit codes: 0 no errors, 1 an apply will fail or a finding is an error, 2 bad usage or input, 3 no answer or no permission.",
+    "Exit codes: 0 no errors, 1 an error, a failing apply or a loss of data, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     ...planFlags.flags,
     ...verifyFlags.flags,
@@ -50,7 +44,7 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
     },
   ],
   read: (parsedFlags) => ({ ...readReportOptions(parsedFlags), markdownFile: parsedFlags.getString("markdown-file") }),
-  run: (options, environment) => runCheck(withDefaultFormat(options, environment), environment),
+  run: runCheck,
 };
 
 /** Checks, prints and returns the exit code. */
@@ -60,13 +54,11 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
   // The plan leaves the choices to `resolve`, so it need not try them.
   const printsAdvice = output !== "plan" || needsDiffs || Boolean(options.isVerbose || options.printsFullCommands);
   let diffs: ReportedObjectDiff[] = [];
-  const notes: string[] = [];
   const { run: planRun } = await planWithConsent(options, environment, {
     ask: findReportPrompt(options, environment),
     createPlanRequest() {
       diffs = [];
       return {
-        onNote: (line) => notes.push(line),
         ...(needsDiffs && createDiffPlanRequest("blocks", (diff) => diffs.push(diff))),
         isForReport: true,
         ...(printsAdvice && { resolutions: createCheckRequest(output === "json" ? "all" : "needed") }),
@@ -74,15 +66,10 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
     },
   });
   if (planRun === undefined) return exitCodes.usage;
-  const report = printReport(planRun, diffs, options, environment);
-  if (output === "plan" || output === "text") notes.push(...locateGuides(planRun, environment, printsAdvice));
-  // In a terminal the findings come first, then the notes, and then the summary, which follows the last blank line.
-  const summaryStart = output === "text" && report.includes("\n\n") ? report.lastIndexOf("\n\n") + 2 : 0;
-  if (summaryStart > 0) environment.stdout(report.slice(0, summaryStart));
-  for (const note of notes) printLine(environment.stderr, note);
-  environment.stdout(report.slice(summaryStart));
-  if (output === "text") environment.stdout(printNextStep(planRun, options.resolveCommand));
-  logFindings(planRun, options, environment);
+  if (output === "plan")
+    for (const note of locateGuides(planRun, environment, printsAdvice)) printLine(environment.stderr, note);
+  logPlan(planRun, options, environment);
+  environment.stdout(printReport(planRun, diffs, options, environment));
   try {
     if (markdownFile !== undefined)
       await writeWholeFile(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs, options));

@@ -8,13 +8,7 @@ import { verifyFlags } from "../flags/verifyFlags.ts";
 import { findReportPrompt, planWithConsent } from "../inputs/consent.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { createDiffPlanRequest, type ReportedObjectDiff } from "../reports/objectDiffs.ts";
-import {
-  logFindings,
-  printReport,
-  type ReportOptions,
-  readReportOptions,
-  withDefaultFormat,
-} from "../reports/report.ts";
+import { logPlan, printReport, type ReportOptions, readReportOptions } from "../reports/report.ts";
 import { shouldUseColor } from "../terminal/printable.ts";
 
 export const diffCommand: CliCommand<ReportOptions> = {
@@ -30,12 +24,16 @@ export const diffCommand: CliCommand<ReportOptions> = {
   notes:
     "Exit codes: 0 no differences, 1 differences, 2 bad usage or input, 3 no answer or no permission, 4 the apply will fail or nothing is certain.\nWith --fail-on never, a failing apply counts as a difference.",
   flags: [...planFlags.flags, ...verifyFlags.flags],
-  read: readReportOptions,
-  run: (options, environment) => runDiff(withDefaultFormat(options, environment), environment),
+  read(parsedFlags) {
+    const options = readReportOptions(parsedFlags);
+    // A deletion is a difference, which already has an exit code other than 0.
+    return { ...options, failOn: options.failOn ?? "error" };
+  },
+  run: runDiff,
 };
 
 async function runDiff(options: ReportOptions, environment: CliEnvironment): Promise<number> {
-  const isTextOutput = options.output === "plan" || options.output === "text";
+  const isTextOutput = options.output === "plan";
   let diffs: ReportedObjectDiff[] = [];
   const textFormat = shouldUseColor(options, environment) ? "color" : "plain";
   const { run: planRun } = await planWithConsent(options, environment, {
@@ -50,10 +48,10 @@ async function runDiff(options: ReportOptions, environment: CliEnvironment): Pro
   });
   if (planRun === undefined) return exitCodes.usage;
   const report = printReport(planRun, diffs, options, environment, true);
+  logPlan(planRun, options, environment);
   // As with kubectl diff, stdout is empty where nothing differs.
   environment.stdout(isTextOutput ? diffs.map(({ text }) => text).join("") : report);
   if (isTextOutput) environment.stderr(report);
-  logFindings(planRun, options, environment);
   return chooseDiffExitCode(planRun, options);
 }
 

@@ -39,6 +39,7 @@ import { buildResultJson, combineResult, printCombinedResult } from "../resolve/
 import { describeUnacceptedObjects } from "../resolve/dryRuns.ts";
 import { composeFinalCommand } from "../resolve/finalCommand.ts";
 import { askForChoices } from "../resolve/questions.ts";
+import { describeRemainingLoss } from "../resolve/remainingLoss.ts";
 import { resolveInputFlags } from "../resolve/resolveStep.ts";
 import {
   changedMessage,
@@ -57,6 +58,8 @@ interface ResolveOptions extends CheckOptions {
   readonly writesFiles: boolean;
 }
 
+const failOnLevels = ["data-loss", "error"] as const;
+
 const sharedFlags = combineFlags(resolveInputFlags, createOutputFlags("text", "json"), colorFlags, verboseFlags);
 
 export const resolveCommand: CliCommand<ResolveOptions> = {
@@ -72,7 +75,7 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
   },
   notes: [
     `Choices: ${choiceNames.join(", ")} (leave, where that takes the field out of the files).`,
-    "Exit codes: 0 resolved, 1 a field is open or not checked, or the apply still fails, 2 bad usage or input,",
+    "Exit codes: 0 resolved, 1 a field is open or not checked, or the apply still fails or loses data, 2 bad usage,",
     "3 no answer or no permission, 74 nothing was written: something has changed since it was read, or a write failed.",
   ].join("\n"),
   flags: [
@@ -89,6 +92,12 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
       description: "decide a manager's other fields, where that choice is possible (repeatable)",
     },
     ...verifyFlags.flags,
+    {
+      name: "fail-on",
+      value: "LEVEL",
+      completion: failOnLevels,
+      description: "data-loss (the default), or error to let a loss of data pass",
+    },
     { name: "write", description: "change the files without asking; otherwise only the diff is printed" },
   ],
   read(parsedFlags) {
@@ -103,6 +112,7 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
       ...options,
       ...verifyFlags.read(parsedFlags),
       splitsAddedKeys: true,
+      failOn: parsedFlags.getChoice("fail-on", failOnLevels),
       choices: parsedFlags.list("choose").map((text) => parseChoice(text, "choose")),
       managerChoices: parsedFlags.list("choose-all").map((text) => parseChoice(text, "choose-all")),
       takesRecommendations: parsedFlags.getBoolean("yes"),
@@ -210,6 +220,7 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
   if (output === "json") {
     const json = { ...buildResultJson(run, result, written?.files ?? []), deployCommand: finalCommand };
     environment.stdout(`${printSafeJson(json)}\n`);
+    for (const line of describeRemainingLoss(run)) printLine(environment.stderr, line);
   } else environment.stdout((asksToWrite ? "" : resultText) + printNextSteps(run, result, written, finalCommand));
   return result.verdict.isResolved ? exitCodes.clean : exitCodes.findings;
 }

@@ -62,7 +62,7 @@ export interface CheckOptions extends ClusterFlags, MaskingOptions {
   readonly verify: boolean;
   /** Treats an object that could not be checked as a failure. */
   readonly strict: boolean;
-  /** The text report prints patches and long commands too. */
+  /** The plan prints patches and long commands too. */
   readonly printsFullCommands?: boolean;
   /** The text output summarizes nothing. */
   readonly isVerbose?: boolean;

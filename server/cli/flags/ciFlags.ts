@@ -45,7 +45,7 @@ const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "base" | "shard" | 
       name: "fail-on",
       value: "SEVERITY",
       completion: failOnLevels,
-      description: `${failOnLevels.join(", ")} (default: error)`,
+      description: `${failOnLevels.join(", ")} (default: data-loss; for diff, error)`,
     },
     ...scopeFlags.flags,
   ]),
@@ -87,7 +87,7 @@ const fullCommandFlags: FlagGroup<Pick<CheckOptions, "printsFullCommands">> = {
     {
       name: "full-commands",
       section: "report",
-      description: "print the patches and long commands that the text report leaves out",
+      description: "print the patches and long commands that the plan leaves out",
     },
   ],
   read: (parsedFlags) => (parsedFlags.getBoolean("full-commands") ? { printsFullCommands: true } : {}),
@@ -109,9 +109,12 @@ export const reportFormats = ["plan", "text", "json", "markdown", "github", "git
 const reportFlags: FlagGroup<Pick<CheckOptions, "output">> = {
   flags: createOutputFlags(...reportFormats).flags.map((flag) => ({
     ...flag,
-    description: `${reportFormats.join(", ")} (default: plan, or text in a pipe)`,
+    description: `${reportFormats.join(", ")} (default: plan; text is the same)`,
   })),
-  read: (parsedFlags) => ({ output: parsedFlags.getChoice("output", reportFormats) ?? "text" }),
+  read(parsedFlags) {
+    const output = parsedFlags.getChoice("output", reportFormats) ?? "plan";
+    return { output: output === "text" ? "plan" : output };
+  },
 };
 
 export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(

@@ -30,7 +30,7 @@ export interface ConsentedRun<Options> {
 export function findReportPrompt(options: CheckOptions, environment: CliEnvironment): CliEnvironment["ask"] {
   const { chart, deployCommand, inputs, output } = options;
   const isNamed = chart !== undefined || deployCommand !== undefined || inputs.some(isAddress);
-  return isNamed && (output === "plan" || output === "text") && !isPipeline(environment) && !inputs.includes("-")
+  return isNamed && output === "plan" && !isPipeline(environment) && !inputs.includes("-")
     ? environment.ask
     : undefined;
 }

@@ -20,9 +20,10 @@ import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
 import { openOwnershipService } from "../../repositoryPlan/planner/public.ts";
 import { isInShard } from "../../repositoryPlan/selection/shards.ts";
 import { createUnknownCluster } from "../../repositoryPlan/simulation/unknownCluster.ts";
+import { failsOnLoss } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
-import { listNotesBesidePlan, listStderrNotes, noteConflictOfDryRun } from "../reports/notes.ts";
+import { listInputProblems, listStderrNotes, noteConflictOfDryRun } from "../reports/notes.ts";
 import { isSavedCluster, parseSavedCluster } from "../saved/format.ts";
 import { createMaskedSecretFilter, createReplayCluster } from "../saved/replay.ts";
 import { printLine } from "../terminal/printable.ts";
@@ -68,6 +69,9 @@ export interface PlanRequest extends PlanOptions {
    */
   readonly transformPlan?: (plan: Hidden<Plan>, getFileName: PlanRun["getFileName"]) => Plan;
 }
+
+/** These print the plan, which has the assumptions and the gaps itself. */
+const formatsWithPlan: readonly CheckOptions["output"][] = ["plan", "github", "gitlab", "sarif"];
 
 const largeRunFileCount = 2_000;
 const largeRunLength = 8_000_000;
@@ -329,6 +333,7 @@ async function planWithSavedLiveFiles(
     repositoryRoots,
     fileCount,
     hasOnlyAffectedUnits: options.changedSince !== undefined,
+    failsOnLoss: failsOnLoss(options),
     isComplete: inputProblems.length + savedFileErrors.length === 0,
     ...(base && { preexisting: [...plansOfOldFindings, ...unaffectedPlans.filter(hasProblems)], changedFiles }),
     ...caveat,
@@ -339,9 +344,7 @@ async function planWithSavedLiveFiles(
     ...folderWarnings,
     ...(options.deployCommand?.isDryRun ? noteConflictOfDryRun(plans) : []),
     ...describeSkippedDocuments(savedContents),
-    ...(options.output === "plan" && !options.isVerbose
-      ? listNotesBesidePlan(planRun)
-      : listStderrNotes(planRun, options.live)),
+    ...(formatsWithPlan.includes(options.output) ? listInputProblems(planRun) : listStderrNotes(planRun, options.live)),
   ])
     (request.onNote ?? printNote)(line);
   return planRun;

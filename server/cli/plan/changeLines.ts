@@ -9,6 +9,7 @@ import {
   isDeferred,
   isUncertain,
   listCountedObjects,
+  listFindings,
   listRows,
 } from "../../applyPlan/plan/public.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
@@ -39,9 +40,8 @@ import { formatSection, type ShownRow } from "./rowLines.ts";
 /**
  * - `whole`: everything.
  * - `beside-diff`: only what a diff cannot show.
- * - `beside-findings`: only what the text report's findings do not show. Pipelines log that, so it has no values.
  */
-export type PlanPart = "whole" | "beside-diff" | "beside-findings";
+export type PlanPart = "whole" | "beside-diff";
 
 interface Subject extends NamedObject {
   readonly plan: Plan;
@@ -50,7 +50,8 @@ interface Subject extends NamedObject {
 
 interface Block {
   readonly rank: number;
-  readonly lines: readonly string[];
+  /** Called in the order of the plan, since what several findings share is printed only the first time. */
+  readonly formatLines: () => readonly string[];
   /** How many objects the lines count without naming them. */
   readonly foldedCount?: number;
 }
@@ -66,22 +67,22 @@ interface ChangeLines {
 }
 
 export function formatChanges(plans: readonly Plan[], part: PlanPart, options: FindingLayout): ChangeLines {
-  const layout = { ...options, printedAdvice: new Set<string>() };
-  const nameObject = createObjectNamer(plans, part === "beside-findings");
+  const commandCount = new Set(listFindings(plans).flatMap(({ command }) => command?.line ?? [])).size;
+  const layout = { ...options, commandCount, printedTexts: new Set<string>() };
+  const nameObject = createObjectNamer(plans);
   const subjects = listCountedObjects(plans)
     .filter(({ planned }) => planned.action !== "unchanged" || planned.findings.length > 0 || layout.isVerbose)
     .map(({ plan, planned }) => ({ ...nameObject(plan, planned), plan, planned }));
   const objects = subjects.map((subject) => toChangedObject(subject, part, layout));
-  const rowLayout = { ...layout, hidesValues: part === "beside-findings" };
-  const { sections, counts, foldedCount } = foldRows(objects, rowLayout);
+  const { sections, counts, foldedCount } = foldRows(objects, layout);
   const findingsWithRows = new Set(objects.flatMap(({ rows }) => rows.flatMap(({ finding }) => finding ?? [])));
   const blocks: readonly Block[] = [
-    ...sections.map((section) => ({ rank: section.rank, lines: formatSection(section, rowLayout) })),
-    ...(part === "beside-findings" ? [] : listFindingBlocks(plans, subjects, findingsWithRows, layout)),
+    ...sections.map((section) => ({ rank: section.rank, formatLines: () => formatSection(section, layout) })),
+    ...listFindingBlocks(plans, subjects, findingsWithRows, layout),
     ...(part === "beside-diff" ? [] : listActionBlocks(subjects, layout)),
   ];
   const lines = [
-    ...blocks.toSorted((a, b) => a.rank - b.rank).flatMap((block) => block.lines),
+    ...blocks.toSorted((a, b) => a.rank - b.rank).flatMap((block) => block.formatLines()),
     ...counts.flatMap((text) => formatProse("~ ", text, layout)),
   ];
   return { lines, foldedCount: blocks.reduce((sum, block) => sum + (block.foldedCount ?? 0), foldedCount) };
@@ -98,7 +99,7 @@ function toChangedObject(
   const rowsByFinding = groupBy(listRows(planned), ({ path }) =>
     findings.find((finding) => isAboutField(finding, path)),
   );
-  const reportedRows = (part === "beside-findings" ? [] : findings).flatMap((finding) => {
+  const reportedRows = findings.flatMap((finding) => {
     const rows = rowsByFinding.get(finding) ?? [];
     if (rows.length === 0) return [];
     const formatNotes = (): readonly string[] => formatRowNotes({ plan, finding }, rows, layout);
@@ -156,22 +157,19 @@ function listFindingBlocks(
     if (group[0]?.finding.code === removesObject.code) return "";
     const objects = group.flatMap(({ finding }) => subjectsByFinding.get(finding) ?? getSubject(finding) ?? []);
     if (objects.length > 0) return nameObjects([...new Set(objects)]);
-    return plans.length > 1 ? [...new Set(group.map(({ plan }) => describeUnit(plan)))].join(", ") : "";
+    const unitNames = [...new Set(group.map(({ plan }) => describeUnit(plan)))];
+    const isNamedBySentence = unitNames.length === 1 && unitNames[0] === group[0]?.finding.unitName;
+    return plans.length > 1 && !isNamedBySentence ? unitNames.join(", ") : "";
   }
   return groupFindingsByCause(plans).flatMap((wholeGroup) => {
-    const group = wholeGroup.filter(
-      ({ finding }) => !findingsWithRows.has(finding) && (layout.isVerbose || !isPlainDeletion(finding)),
-    );
-    const [first] = group;
-    return first === undefined
-      ? []
-      : { rank: rankFinding(first.finding), lines: formatFinding(first, nameSubjects(group), layout) };
+    const group = wholeGroup.filter(({ finding }) => !findingsWithRows.has(finding));
+    const [first, ...repeats] = group;
+    if (first === undefined) return [];
+    return {
+      rank: rankFinding(first.finding),
+      formatLines: () => formatFinding([first, ...repeats], nameSubjects(group), layout),
+    };
   });
-}
-
-/** Whether a finding says no more than the line of deleted objects. */
-function isPlainDeletion({ code, verdict, dataLoss, severity }: PlanFinding): boolean {
-  return code === removesObject.code && verdict === "changes" && !dataLoss && severity !== "error";
 }
 
 const actionLines = [
@@ -195,9 +193,10 @@ function listActionBlocks(subjects: readonly Subject[], layout: FindingLayout): 
     return [...groupBy(subjectsByAction.get(action) ?? [], describe)].map(([description, group]) => ({
       rank,
       foldedCount: layout.isVerbose ? 0 : countUnnamedObjects(group),
-      lines: (layout.isVerbose ? group.map((subject) => [subject]) : [group]).flatMap((named) =>
-        formatProse(`${sign} `, `${nameObjects(named, maxListedObjects)}: ${description}`, layout),
-      ),
+      formatLines: () =>
+        (layout.isVerbose ? group.map((subject) => [subject]) : [group]).flatMap((named) =>
+          formatProse(`${sign} `, `${nameObjects(named, maxListedObjects)}: ${description}`, layout),
+        ),
     }));
   });
 }

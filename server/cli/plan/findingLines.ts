@@ -1,27 +1,33 @@
 import {
   composeFindingHeadline,
+  describeCommandOrPreview,
   type FindingVerdict,
   verdictsOfFailures,
 } from "../../../shared/ownership/model/finding.ts";
-import { capitalize } from "../../../shared/util/text.ts";
+import { capitalize, formatList } from "../../../shared/util/text.ts";
+import type { HiddenFinding } from "../../applyPlan/masking/public.ts";
 import { type FindingOccurrence, losesData } from "../../applyPlan/plan/public.ts";
 import { describeAuthor } from "../../applyPlan/queries/public.ts";
-import type { PlanFinding } from "../../applyPlan/types/public.ts";
+import type { Plan, PlanFinding } from "../../applyPlan/types/public.ts";
 import { ranks } from "../../checks/printers/public.ts";
 import type { PlanRow } from "../../checks/rules/public.ts";
+import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";
-import { describeHiddenChoice, formatLocation, pointToCommand } from "../reports/findingText.ts";
-import { createTextStyles } from "../reports/textStyles.ts";
+import { adviseOnAcceptingLoss } from "../reports/dataLoss.ts";
+import type { FindingGroup } from "../reports/findingGroups.ts";
 import { formatCodeFrame } from "../terminal/codeFrame.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
-import { formatProse, type Layout, toCharacterSet } from "./layout.ts";
+import { type CommandLayout, formatCommand } from "./commandLines.ts";
+import { formatProse, type Layout, paint, toCharacterSet } from "./layout.ts";
 import { getSignOfRank, noteIndentation } from "./rowLines.ts";
 
-export interface FindingLayout extends Layout, Pick<PlanRun, "getFileName"> {
-  readonly printsFullCommands?: boolean | undefined;
-  /** Advice that several findings share is printed only the first time. */
-  readonly printedAdvice?: Set<string>;
+export interface FindingLayout extends CommandLayout, Pick<PlanRun, "getFileName" | "failsOnLoss"> {
+  /** The path of `--live`. */
+  readonly savedLivePath?: string | undefined;
 }
+
+const maxListedPlaces = 10;
+const colorsBySeverity = { error: "red", warning: "yellow", information: "blue", hint: "cyan" } as const;
 
 export function rankFinding(finding: PlanFinding): number {
   if (finding.severity === "error") return ranks.failure;
@@ -29,20 +35,18 @@ export function rankFinding(finding: PlanFinding): number {
   return finding.severity === "warning" ? ranks.warning : ranks.note;
 }
 
-/** Where a row's value comes from: a flag, or the line that sets it. */
-export function locateRow(occurrence: FindingOccurrence, layout: FindingLayout): string | undefined {
-  const { flag, hasNoOwnLine } = occurrence.finding;
-  return flag ?? (hasNoOwnLine ? undefined : locateFinding(occurrence, layout));
+/** Where a row's value comes from: a flag, the line that sets it, or the file that has its object. */
+export function locateRow(occurrence: FindingOccurrence, layout: FindingLayout): string {
+  return occurrence.finding.flag ?? locateFinding(occurrence, layout);
 }
 
-/** Such as "web.yaml:6". Undefined for a place that the user cannot open, as in a chart that was downloaded. */
-export function locateFinding(
-  { plan, finding }: FindingOccurrence,
-  { getFileName }: FindingLayout,
-): string | undefined {
-  const { file, range } = finding;
-  if (range.end === 0) return undefined;
-  return `${getFileName(file)}:${plan.texts.positionAt(file, range.start).line + 1}`;
+/** Such as "web.yaml:6", or only the file if none of its lines sets the field. */
+export function locateFinding({ plan, finding }: FindingOccurrence, layout: FindingLayout): string {
+  return finding.hasNoOwnLine ? layout.getFileName(finding.file) : locate(plan, finding, layout);
+}
+
+function locate({ texts }: Plan, { file, range }: SourceLocation, { getFileName }: FindingLayout): string {
+  return getFileName(file) + (range.end === 0 ? "" : `:${texts.positionAt(file, range.start).line + 1}`);
 }
 
 const verdictsOfRows: readonly FindingVerdict[] = ["fails", "failsServerSide", "changes", "keeps", "note"];
@@ -82,32 +86,31 @@ export function formatRowNotes(
   const isSaid = isSaidByRows(finding, rows) && !layout.isVerbose;
   return [
     ...(isSaid ? [] : formatProse(noteIndentation, describeBesideRows(finding) + formatCode(finding, layout), layout)),
-    ...formatAdvice(occurrence, noteIndentation, layout),
+    ...formatAdvice(occurrence, noteIndentation, layout, isSaid),
     ...formatHiddenChoice(finding, layout),
   ];
 }
 
-export function formatHiddenChoice(finding: PlanFinding, layout: Layout): readonly string[] {
-  const sentence = describeHiddenChoice(finding);
-  return sentence === undefined ? [] : formatProse(noteIndentation, sentence, layout, "dim");
+export function formatHiddenChoice(finding: HiddenFinding, layout: Layout): readonly string[] {
+  const sentence = "Add --show-hidden to see what its name hides";
+  return finding.isHiddenByName ? formatProse(noteIndentation, sentence, layout, "dim") : [];
 }
 
-/** Prints a finding that has no row, with its source excerpt. `subject` names all objects that have it. */
-export function formatFinding(
-  occurrence: FindingOccurrence,
-  subject: string,
-  layout: FindingLayout,
-): readonly string[] {
+/** Prints findings that have one cause and no row, with the source excerpt of the first. `subject` names their objects. */
+export function formatFinding(group: FindingGroup, subject: string, layout: FindingLayout): readonly string[] {
+  const [occurrence] = group;
   const { finding } = occurrence;
   const indentation = "    ";
-  const place = finding.hasNoOwnLine ? undefined : locateFinding(occurrence, layout);
-  const headline = composeSentence(finding);
-  const text = subject === "" ? capitalize(headline) : `${subject}: ${headline}`;
+  const [place, ...otherPlaces] = new Set(group.map((one) => locateFinding(one, layout)));
+  const hasExcerpt = !finding.hasNoOwnLine && finding.range.end > 0;
+  const text =
+    subject === "" ? composeFindingHeadline({ ...finding, notes: [] }) : `${subject}: ${composeSentence(finding)}`;
+  const others = formatList(otherPlaces, layout.isVerbose ? Number.POSITIVE_INFINITY : maxListedPlaces);
   return [
     ...formatProse(`${getSignOfRank(rankFinding(finding)) ?? "i"} `, text + formatCode(finding, layout), layout),
-    ...(place === undefined
-      ? []
-      : [sanitizeLine(place), ...formatExcerpt(occurrence, layout)].map((line) => indentation + line)),
+    sanitizeLine(indentation + place),
+    ...(hasExcerpt ? formatExcerpt(occurrence, layout).map((line) => indentation + line) : []),
+    ...(others === "" ? [] : formatProse(indentation, `Also at ${others}`, layout)),
     ...formatAdvice(occurrence, indentation, layout),
   ];
 }
@@ -118,37 +121,46 @@ function formatCode({ code }: PlanFinding, { isVerbose }: Layout): string {
 
 function formatExcerpt({ plan, finding }: FindingOccurrence, layout: Layout): readonly string[] {
   const lines = plan.texts.redactedLines(finding.file);
-  const styles = createTextStyles(layout.useColor);
-  const style = { gutter: styles.faint, squiggle: (text: string) => styles.severity(finding.severity, text) };
+  const style = {
+    gutter: (text: string) => paint("dim", text, layout),
+    squiggle: (text: string) => paint(colorsBySeverity[finding.severity], text, layout),
+  };
   return formatCodeFrame(lines, finding.range, style).map((text) => toCharacterSet(text, layout));
 }
 
-/** A field with choices keeps only its warnings of harm, since the plan's next step leads to the rest. */
+/** Advice to choose between two values keeps only its warnings of harm, since the plan's next step leads to the rest. */
 function formatAdvice(
   { plan, finding }: FindingOccurrence,
   indentation: string,
   layout: FindingLayout,
+  isSaid = false,
 ): readonly string[] {
   const { advice, notes = [], warnings = [], applyWarning, command, dispute, related } = finding;
   const format = (sentences: readonly (string | undefined)[]): readonly string[] =>
     sentences.flatMap((sentence) => (sentence === undefined ? [] : formatProse(indentation, sentence, layout)));
-  if (finding.isDisputed && !layout.isVerbose && !layout.printsFullCommands)
-    return format(warnings.filter((text) => text !== applyWarning?.text));
-  const pointer = command && pointToCommand(command, layout);
-  const commandLines =
-    command === undefined || pointer !== undefined
-      ? format([pointer])
-      : [
-          ...format([`To ${command.purpose}${command.lacksContext ? ", in its cluster" : ""}:`]),
-          sanitizeLine(`${indentation}  ${command.line}`),
-        ];
-  const evidence = layout.isVerbose
-    ? [
-        dispute && describeAuthor(dispute),
-        ...related.map((note) => `${formatLocation(layout, plan, note)}: ${note.message}`),
-      ]
-    : [];
-  const isRepeated = advice === undefined || (!layout.isVerbose && layout.printedAdvice?.has(advice));
-  if (!isRepeated) layout.printedAdvice?.add(advice);
-  return [...format([...notes, isRepeated ? undefined : advice]), ...commandLines, ...format(evidence)];
+  const omitRepeated = (text: string | undefined): string | undefined => {
+    if (text === undefined || (!layout.isVerbose && layout.printedTexts?.has(text))) return undefined;
+    layout.printedTexts?.add(text);
+    return text;
+  };
+  const acceptance = omitRepeated(adviseOnAcceptingLoss(finding, layout));
+  if ((isSaid || (finding.isDisputed && finding.isFromResolutions)) && !layout.isVerbose && !layout.printsFullCommands)
+    return [
+      ...format([...warnings.filter((text) => text !== applyWarning?.text), acceptance]),
+      // The retirement of a former deployer settles all its fields at once.
+      ...format([command?.previewLine && omitRepeated(describeCommandOrPreview(command))]),
+    ];
+  const describeNote = (note: (typeof related)[number]): string => {
+    const place = locate(plan, note, layout);
+    return place === locate(plan, finding, layout) ? capitalize(note.message) : `${place}: ${note.message}`;
+  };
+  const listedNotes = layout.isVerbose ? related : related.slice(0, maxListedPlaces);
+  const omittedCount = related.length - listedNotes.length;
+  return [
+    ...format(listedNotes.map(describeNote)),
+    ...format(omittedCount === 0 ? [] : [`Add --verbose for ${omittedCount} more`]),
+    ...format([...notes, omitRepeated(advice)]),
+    ...(command === undefined ? [] : formatCommand(command, indentation, layout)),
+    ...format([acceptance, layout.isVerbose ? dispute && describeAuthor(dispute) : undefined]),
+  ];
 }

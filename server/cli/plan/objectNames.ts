@@ -7,11 +7,8 @@ import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import type { NamedObject } from "../../checks/printers/public.ts";
 
 /** An object has its namespace if the run has several, and its unit if another one has an object of that name. */
-export function createObjectNamer(
-  plans: readonly Plan[],
-  namesNamespace: boolean,
-): (plan: Plan, planned: PlannedObject) => NamedObject {
-  const showsNamespace = namesNamespace || listNamespaces(plans).length > 1;
+export function createObjectNamer(plans: readonly Plan[]): (plan: Plan, planned: PlannedObject) => NamedObject {
+  const showsNamespace = listNamespaces(plans).length > 1;
   const getName = (planned: PlannedObject): string => {
     const { namespace, name } = getStoredKey(planned);
     return showsNamespace && namespace !== undefined ? `${namespace}/${name}` : name;

@@ -1,6 +1,5 @@
 /** Prints rows as a table: sign, field, values, whose change it is, and the line that sets it. A diff follows its row. */
 
-import { sep } from "node:path";
 import { formatCount } from "../../../shared/util/text.ts";
 import {
   describeEffect,
@@ -35,7 +34,6 @@ interface TableLine {
 export const noteIndentation = "      ";
 const verbsBySign = { "+": "added", "-": "removed", "~": "", "=": "" } as const;
 const gap = "  ";
-const leadWidth = "  ~ ".length;
 /** A wider cell does not widen its column. */
 const maxAlignedWidth = 32;
 
@@ -48,14 +46,8 @@ export function pointToVerbose(foldedCount: number): readonly string[] {
 }
 
 export function formatRows(rows: readonly NamedRow<ShownRow>[], layout: RowLayout): readonly string[] {
-  const wholeLines = rows.map((row) => toTableLine(row, layout));
-  const wholeWidth = measureColumns(wholeLines).reduce(
-    (sum, width) => sum + gap.length + width,
-    leadWidth - gap.length,
-  );
-  const isTight = !layout.isVerbose && wholeWidth > (layout.columns ?? Number.POSITIVE_INFINITY);
-  const lines = isTight ? wholeLines.map(shortenPlace) : wholeLines;
-  const widths = measureColumns(lines, maxAlignedWidth);
+  const lines = rows.map((row) => toTableLine(row, layout));
+  const widths = measureColumns(lines);
   return lines.flatMap((line) => [
     ...formatTableLine(line, widths, layout).map((text) => paint(stylesBySign[line.sign], text, layout)),
     ...formatDiff(line.diff, layout),
@@ -63,11 +55,11 @@ export function formatRows(rows: readonly NamedRow<ShownRow>[], layout: RowLayou
   ]);
 }
 
-function measureColumns(lines: readonly TableLine[], maxWidth = Number.POSITIVE_INFINITY): readonly number[] {
+function measureColumns(lines: readonly TableLine[]): readonly number[] {
   const widths: number[] = [];
   for (const { cells } of lines)
     for (const [index, width] of cells.map(countColumns).entries())
-      if (width <= maxWidth) widths[index] = Math.max(widths[index] ?? 0, width);
+      if (width <= maxAlignedWidth) widths[index] = Math.max(widths[index] ?? 0, width);
   return widths;
 }
 
@@ -80,11 +72,6 @@ function formatDiff({ lines, omittedCount }: RowDiff, layout: Layout): readonly 
     }),
     ...formatOmittedLines(omittedCount).map((text) => toPrintable(`    ${text}`, layout)),
   ];
-}
-
-/** Keeps the last folder, since many have a kustomization.yaml or a values.yaml. */
-function shortenPlace(line: TableLine): TableLine {
-  return { ...line, cells: line.cells.with(-1, (line.cells.at(-1) ?? "").split(sep).slice(-2).join(sep)) };
 }
 
 export function getSignOfRank(rank: number | undefined): string | undefined {

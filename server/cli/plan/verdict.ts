@@ -1,10 +1,8 @@
-/** The end of a plan: one verdict, and at most one next step. */
+/** The end of a plan: one verdict, at most one next step, and last the data that is lost. */
 
-import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import {
   type ApplyVerdict,
-  describeDataLoss,
   describeDeferredChanges,
   describeOpenChanges,
   describeOutOfScope,
@@ -19,17 +17,20 @@ import type { Plan } from "../../applyPlan/types/public.ts";
 import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";
 import { printAdoptionSteps } from "../reports/adoptedReleases.ts";
+import { describeLossOfRun } from "../reports/dataLoss.ts";
 import { describeResolveStep } from "../resolve/resolveStep.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
-import { formatProse, type Layout } from "./layout.ts";
+import { formatProse, type Layout, paint, toPrintable } from "./layout.ts";
 import { describeDestination } from "./objectNames.ts";
 
 export function formatVerdict(run: PlanRun, resolveCommand: string | undefined, layout: Layout): readonly string[] {
   const verdict = getRunVerdict(run);
-  const { loss } = verdict;
-  const sentences = [describeResult(run, verdict), verdict.afterFailure, loss && describeDataLoss(loss)];
-  const text = `${sentences.filter(Boolean).join(". ")}.`;
-  return [...formatProse("", text, layout, "bold"), ...formatStep(run, resolveCommand, layout)];
+  const text = `${[describeResult(run, verdict), verdict.afterFailure].filter(Boolean).join(". ")}.`;
+  return [
+    ...formatProse("", text, layout, "bold"),
+    ...formatStep(run, resolveCommand),
+    ...describeLossOfRun(run).map((line) => paint("red", toPrintable(line, layout), layout)),
+  ];
 }
 
 function describeResult(run: PlanRun, verdict: ApplyVerdict): string {
@@ -67,9 +68,10 @@ function describeResult(run: PlanRun, verdict: ApplyVerdict): string {
     case "unchanged":
       return withDetails("Nothing changes", [describeUnchanged(plans, counts.unchanged, destination), ...details]);
     case "changes": {
-      // Without a cluster, or if the deployer does not run now, nothing promises a success.
+      // Without a cluster, or if the deployer does not run now, nothing promises a success. Nor is a loss one.
       const isPromised =
         caveat === undefined &&
+        verdict.loss === undefined &&
         findingCounts.error === 0 &&
         describeReservations(plans) + describeDeferredChanges(plans) === "";
       const conditions = formatList([...new Set(plans.flatMap(({ successConditions = [] }) => successConditions))]);
@@ -101,18 +103,10 @@ function describeUnchanged(plans: readonly Plan[], count: number, destination: s
   return [objects, release && `of release ${release}`, destination && `in ${destination}`].filter(Boolean).join(" ");
 }
 
-function formatStep({ plans }: PlanRun, resolveCommand: string | undefined, layout: Layout): readonly string[] {
+function formatStep({ plans }: PlanRun, resolveCommand: string | undefined): readonly string[] {
   const adoptionSteps = printAdoptionSteps(plans);
   if (adoptionSteps !== "") return [adoptionSteps.trimEnd()];
-  const findings = listFindings(plans).filter(({ severity }) => severity !== "hint");
+  const hasChoice = listFindings(plans).some(({ severity, isDisputed }) => isDisputed && severity !== "hint");
   // A command stays on one line, so that it can be copied.
-  if (findings.some(({ isDisputed }) => isDisputed)) return [sanitizeLine(describeResolveStep(resolveCommand))];
-  const reasons = plans.flatMap(({ gaps, objects }) => [
-    ...gaps,
-    ...objects.flatMap(({ action, notChecked }) => (action === "notChecked" && notChecked) || []),
-  ]);
-  const [nextStep] = findings.some(({ severity }) => severity === "error")
-    ? []
-    : reasons.flatMap((reason) => reason.nextStep ?? []);
-  return nextStep === undefined ? [] : formatProse("", `${formatNextStep(nextStep)}.`, layout);
+  return hasChoice ? [sanitizeLine(describeResolveStep(resolveCommand))] : [];
 }

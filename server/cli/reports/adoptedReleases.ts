@@ -7,10 +7,6 @@ import type { Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/pub
 import { sharedObject } from "../../checks/rules/public.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 
-export function isAdoptedPlan(plan: Plan): boolean {
-  return findAdopter(plan) !== undefined;
-}
-
 function findAdopter({ objects }: Plan): PlannedObject["adopter"] {
   return objects.find(({ adopter }) => adopter !== undefined)?.adopter;
 }
@@ -21,25 +17,6 @@ export function isCausedByAdoption(plan: Plan, { code, managers, dataLoss }: Pla
   if (adopter === undefined || dataLoss) return false;
   if (code === sharedObject.code) return true;
   return managers.length > 0 && managers.every(({ manager }) => adopter.managers.includes(manager));
-}
-
-/** Keeps only the first finding of each rule and severity among those that the adoption causes. */
-export function foldAdoptionFindings(plan: Plan): Plan {
-  if (!isAdoptedPlan(plan)) return plan;
-  const shownKinds = new Set<string>();
-  const isShown = (finding: PlanFinding): boolean => {
-    if (!isCausedByAdoption(plan, finding)) return true;
-    const kind = `${finding.code} ${finding.severity}`;
-    const isFirst = !shownKinds.has(kind);
-    shownKinds.add(kind);
-    return isFirst;
-  };
-  const objects = plan.objects.map((object) => {
-    if (object.adopter === undefined) return object;
-    const findings = object.findings.filter(isShown);
-    return findings.length === object.findings.length ? object : { ...object, findings, serverMessage: undefined };
-  });
-  return { ...plan, objects };
 }
 
 /** The steps for the adopted releases among the plans; empty if there is none. */

@@ -20,6 +20,7 @@ import type { NotCheckedReason, SourceLocation } from "../../desiredState/deploy
 import { getDisplayName, toSlashes } from "../../io/files/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
+import { adviseOnAcceptingLoss } from "./dataLoss.ts";
 import { describeWrongCluster } from "./wrongCluster.ts";
 
 export interface CiAnnotation {
@@ -93,7 +94,7 @@ export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonl
   }
 
   const annotations = plans.flatMap((plan) =>
-    [...listAnnotationDrafts(plan), ...runDrafts.filter((draft) => draft.plan === plan)].map((draft) =>
+    [...listAnnotationDrafts(plan, run), ...runDrafts.filter((draft) => draft.plan === plan)].map((draft) =>
       toAnnotation(plan, draft),
     ),
   );
@@ -151,24 +152,24 @@ function getSortRank({ severity, isDeletion }: CiAnnotation): number {
   return 2 * ["error", "warning", "information"].indexOf(severity) + (isDeletion ? 0 : 1);
 }
 
-function listAnnotationDrafts(plan: Plan): readonly AnnotationDraft[] {
+function listAnnotationDrafts(plan: Plan, run: PlanRun): readonly AnnotationDraft[] {
   const { objects, findings, gaps, leftOut, notes = [], unit } = plan;
   const isListed = ({ code }: AnnotationDraft): boolean => code !== notCheckedCode || !isForOtherCluster(plan);
   const brokenDocuments = leftOut.filter((document) => document.broken);
   return [
-    ...findings.flatMap((finding) => draftFinding(finding, unit.name)),
-    ...objects.flatMap(listObjectDrafts).filter(isListed),
+    ...findings.flatMap((finding) => draftFinding(finding, unit.name, run)),
+    ...objects.flatMap((planned) => listObjectDrafts(planned, run)).filter(isListed),
     ...gaps.map((gap) => draftNotChecked(gap, unit.name)).filter(isListed),
     ...notes.map((note) => ({ ...draftStatement("note", unit.declaredAt, unit.name, note), subject: note })),
     ...brokenDocuments.map((document) => asError(draftNotChecked(document, "A document"))),
   ];
 }
 
-function listObjectDrafts(planned: PlannedObject): readonly AnnotationDraft[] {
+function listObjectDrafts(planned: PlannedObject, run: PlanRun): readonly AnnotationDraft[] {
   const { object, action, findings, notChecked, verified, file, range } = planned;
   const name = formatObjectKey(object);
   const drafts: AnnotationDraft[] = findings.flatMap((finding) =>
-    draftFinding(finding, name + printPath(finding.path)).map((draft) => ({
+    draftFinding(finding, name + printPath(finding.path), run).map((draft) => ({
       ...draft,
       message: `${draft.message} (${formatObjectKey(getSubject(finding) ?? object)})`,
       isDeletion: action === "delete",
@@ -183,8 +184,11 @@ function listObjectDrafts(planned: PlannedObject): readonly AnnotationDraft[] {
   return drafts;
 }
 
-function draftFinding({ severity, ...finding }: PlanFinding, subject: string): readonly AnnotationDraft[] {
-  return severity === "hint" ? [] : [{ ...finding, severity, message: composeMessageWithCommand(finding), subject }];
+function draftFinding(finding: PlanFinding, subject: string, run: PlanRun): readonly AnnotationDraft[] {
+  const { severity } = finding;
+  if (severity === "hint") return [];
+  const message = [composeMessageWithCommand(finding), adviseOnAcceptingLoss(finding, run)].filter(Boolean).join(". ");
+  return [{ ...finding, severity, message, subject }];
 }
 
 function draftStatement(

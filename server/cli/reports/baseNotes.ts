@@ -6,7 +6,7 @@ import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, toRepositoryPath } from "./annotations.ts";
 
-export function printBaseNotes({ preexisting = [], caveat }: PlanRun): string {
+export function listBaseNotes({ preexisting = [], caveat }: PlanRun): readonly string[] {
   const names = formatList([...new Set(preexisting.map(({ unit }) => unit.name))]);
   const units = formatUnitCounts(preexisting.map(({ unit }) => unit));
   const remark = preexisting.every(({ isUnaffected }) => isUnaffected) ? " that the change does not affect" : "";
@@ -16,7 +16,7 @@ export function printBaseNotes({ preexisting = [], caveat }: PlanRun): string {
       `Not counted: problems that the base branch already had, in ${units}${remark} (${names}); -o json lists them`,
     );
   if (caveat) lines.push(caveat);
-  return lines.map((line) => `${sanitizeLine(line)}\n`).join("");
+  return lines;
 }
 
 /**

@@ -15,10 +15,10 @@ import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, notCheckedCode, toRepositoryPath } from "./annotations.ts";
 import { type MarkdownSection, toCodeSpan } from "./markdownText.ts";
 
-/** The most changed files that the text report lists. The JSON report lists all of them. */
+/** The most changed files that the plan lists. The JSON report lists all of them. */
 const maxTextLines = 30;
 
-/** The block of the text report; none if there is no such file. */
+/** The block of the plan; none if there is no such file. */
 export function printChangedFiles({ changedFiles, getFileName }: PlanRun): readonly string[] {
   const listedFiles = selectListedFiles(changedFiles);
   if (listedFiles.length === 0) return [];

@@ -3,13 +3,13 @@ import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import type { CiAnnotation } from "./annotations.ts";
 import { describeSarifRule } from "./sarifRules.ts";
 
-export function printGithubAnnotations(annotations: readonly CiAnnotation[], summary: string): string {
+export function printGithubAnnotations(annotations: readonly CiAnnotation[]): string {
   const commandBySeverity = { error: "error", warning: "warning", information: "notice" } as const;
   const lines = annotations.map(({ severity, code, message, file, start, end }) => {
     const columns = start.line === end.line ? `,col=${start.column},endColumn=${end.column}` : "";
-    return `::${commandBySeverity[severity]} file=${escapeGithubProperty(file)},line=${start.line},endLine=${end.line}${columns},title=${code}::${escapeGithubMessage(message)}`;
+    return `::${commandBySeverity[severity]} file=${escapeGithubProperty(file)},line=${start.line},endLine=${end.line}${columns},title=${code}::${escapeGithubMessage(message)}\n`;
   });
-  return `${[...lines, sanitizeLine(summary)].join("\n")}\n`;
+  return lines.join("");
 }
 
 function escapeGithubMessage(text: string): string {

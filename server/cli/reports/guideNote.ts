@@ -3,15 +3,15 @@
 import { listFindings } from "../../applyPlan/plan/public.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 
-/** Empty unless a printed finding names a guide. A log gets no note, since its reader is on another machine. */
+/** Empty unless a printed finding names a guide. */
 export function locateGuides(
   { plans }: PlanRun,
-  { isStdoutTerminal, findDocs }: CliEnvironment,
+  { findDocs }: CliEnvironment,
   printsAllAdvice: boolean,
 ): readonly string[] {
   const namesGuide = listFindings(plans).some(
     ({ guide, severity, isDisputed }) => guide !== undefined && severity !== "hint" && (printsAllAdvice || !isDisputed),
   );
-  const folder = isStdoutTerminal && namesGuide ? findDocs?.() : undefined;
+  const folder = namesGuide ? findDocs?.() : undefined;
   return folder === undefined ? [] : [`note: the manual is in ${folder}`];
 }

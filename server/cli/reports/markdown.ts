@@ -16,11 +16,13 @@ import {
   type FindingOccurrence,
   findRestatedLosses,
   formatActionCounts,
+  formatUnitCounts,
   getRunVerdict,
   getSubject,
   getVerdict,
   groupUnitsByVerdict,
   losesData,
+  willUnitFail,
 } from "../../applyPlan/plan/public.ts";
 import type { Plan } from "../../applyPlan/types/public.ts";
 import {
@@ -35,13 +37,13 @@ import type { CheckOptions } from "../flags/arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { type CiAnnotation, dryRunCode, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";
 import { listChangedFileSections, withoutUnappliedNotes } from "./changedFiles.ts";
+import { adviseOnAcceptingLoss, describeLossOfRun } from "./dataLoss.ts";
 import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
 import { listChangeItems, listImageItems } from "./markdownChanges.ts";
 import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
 import type { ReportedObjectDiff } from "./objectDiffs.ts";
 import { describeOldGaps, listOldGaps, withoutOldGaps } from "./oldGaps.ts";
 import { listTitles, type Placed } from "./places.ts";
-import { describeFailures } from "./textReport.ts";
 import { describeWrongCluster } from "./wrongCluster.ts";
 
 /**
@@ -120,6 +122,7 @@ export function printMarkdown(
     ...verdicts,
     ...sections,
     ...describeOldGaps(run),
+    ...describeLossOfRun(run).map(toCodeSpan),
   ];
   if (isEmpty) paragraphs.push(emptyPlanMarker);
   return `${paragraphs.join("\n\n")}\n`;
@@ -179,13 +182,29 @@ function printHeadline(run: PlanRun, countOf: (topic: Topic) => number, hasOnlyA
     .join("; ");
   const lossVerb = loss?.isCertain ? "will" : "may";
   if (counts.fail > 0) {
-    const failures = describeFailures(plans, (count) => formatCount(count, "object"));
+    const failures = describeFailures(plans);
     return `### ${failures}${loss ? ` and ${lossVerb} lose data` : ""}${details && `; ${details}`}`;
   }
   if (loss) return `### Apply ${lossVerb} lose data${details && `: ${details}`}`;
   if (outcome === "unchanged" && isComplete && errorCount === 0 && openChanges === "")
     return `### No changes: ${details}`;
   return `### Apply plan: ${details || (hasOnlyAffectedUnits && plans.length === 0 ? "nothing deployed is affected" : "nothing was checked")}`;
+}
+
+/** Says what fails: "Apply will fail for 1 overlay and 2 objects". */
+function describeFailures(plans: readonly Plan[]): string {
+  const failingUnits = plans.filter(willUnitFail).map(({ unit }) => unit);
+  const unitCount = failingUnits.length;
+  const objectCount = getVerdict(plans).counts.fail - unitCount;
+  const totalCount = plans.filter(
+    ({ objects, findings, gaps }) => objects.length + findings.length + gaps.length > 0,
+  ).length;
+  if (unitCount === 1 && totalCount === 1) return "Apply will fail";
+  const subjects = [
+    unitCount > 0 && formatUnitCounts(failingUnits),
+    objectCount > 0 && formatCount(objectCount, "object"),
+  ].filter(Boolean);
+  return `Apply will fail for ${subjects.join(" and ")}`;
 }
 
 function describeRestarts(plans: readonly Plan[]): readonly string[] {
@@ -212,7 +231,8 @@ function listItems(run: PlanRun): readonly CommentItem[] {
   ];
 }
 
-function toFindingItem({ repositoryRoots }: PlanRun, group: FindingGroup): CommentItem {
+function toFindingItem(run: PlanRun, group: FindingGroup): CommentItem {
+  const { repositoryRoots } = run;
   const [{ plan, finding }] = group;
   const line = plan.texts.positionAt(finding.file, finding.range.start).line + 1;
   const subjects = group.map((occurrence) => ({
@@ -224,7 +244,8 @@ function toFindingItem({ repositoryRoots }: PlanRun, group: FindingGroup): Comme
   const note = finding.related.find(({ file, range }) => file === finding.file && range.start === finding.range.start);
   const location = `${toRepositoryPath(finding.file, repositoryRoots)}:${line}${note ? ` (${note.message})` : ""}`;
   const text = `- ${toCodeSpan(composeFindingHeadline(finding))}<br>${describePlaces(subjects, location)}`;
-  return { topic: chooseTopic(group[0]), text, help: composeAdviceWithCommand(finding), count: group.length };
+  const help = [composeAdviceWithCommand(finding), adviseOnAcceptingLoss(finding, run)].filter(Boolean).join(". ");
+  return { topic: chooseTopic(group[0]), text, help: help || undefined, count: group.length };
 }
 
 function describeSubject({ plan, finding }: FindingOccurrence, firstPlan: Plan): string {

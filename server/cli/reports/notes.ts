@@ -1,8 +1,8 @@
 /**
- * The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check.
+ * The deduplicated notes on stderr of an output without the plan: which field manager was assumed, and what could not be
+ * checked.
  */
 
-import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import { describeScopeFlag, formatNextStep, needsRelease } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
@@ -24,18 +24,16 @@ import {
 import type { LiveStatus, Plan } from "../../applyPlan/types/public.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
 import { unknownKind } from "../../checks/rules/public.ts";
-import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";
-import { describeWrongCluster, needsShortReport, shortenNotes } from "./wrongCluster.ts";
+import { listObjectsWithInferredApplier } from "../plan/assumptions.ts";
+import { describeWrongCluster } from "./wrongCluster.ts";
 
 /**
  * Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather
  * than a cluster.
  */
-export function listStderrNotes(
-  { plans: allPlans, getFileName, caveat }: PlanRun,
-  savedLivePath: string | undefined,
-): string[] {
+export function listStderrNotes(run: PlanRun, savedLivePath: string | undefined): string[] {
+  const { plans: allPlans, getFileName, caveat } = run;
   const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
   const otherClusters = describeOtherClusters(allPlans);
   const sentObjects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
@@ -44,8 +42,8 @@ export function listStderrNotes(
   const planNotes = plans
     .flatMap((plan) => plan.notes ?? [])
     .filter((text) => text !== estimatedRemovalsNote || !asksForRelease);
-  const notes = [
-    ...listInputProblems(allPlans, getFileName),
+  const lines = [
+    ...listInputProblems(run),
     ...new Set(planNotes.map((text) => `note: ${text}`)),
     ...groupNotes(caveat === undefined ? plans.flatMap(noteInferredManagers) : []),
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
@@ -54,19 +52,9 @@ export function listStderrNotes(
     ...suggestScope(sentObjects),
   ];
   const wrongCluster = describeWrongCluster(allPlans);
-  const lines = [...(needsShortReport(allPlans) ? shortenNotes(notes) : notes)];
   if (otherClusters !== undefined) lines.push(`not checked: ${otherClusters}`);
   if (wrongCluster !== undefined) lines.push(`warning: ${wrongCluster}`);
   return lines;
-}
-
-/** The plan names what was not checked itself, and leaves the notes on the method to `--verbose`. */
-export function listNotesBesidePlan({ plans, getFileName }: PlanRun): readonly string[] {
-  const wrongCluster = describeWrongCluster(plans);
-  return [
-    ...listInputProblems(plans, getFileName),
-    ...(wrongCluster === undefined ? [] : [`warning: ${wrongCluster}`]),
-  ];
 }
 
 /** For a deploy command with `--dry-run`, where the findings' advice to force once does not last. */
@@ -81,7 +69,7 @@ export function noteConflictOfDryRun(plans: readonly Plan[]): readonly string[] 
     : [];
 }
 
-function listInputProblems(plans: readonly Plan[], getFileName: PlanRun["getFileName"]): ReadonlySet<string> {
+export function listInputProblems({ plans, getFileName }: PlanRun): ReadonlySet<string> {
   const brokenDocuments = plans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
   const warnings = plans.flatMap((plan) => (isForOtherCluster(plan) ? [] : plan.warnings));
   return new Set([
@@ -126,34 +114,14 @@ function groupNotes(notes: readonly StderrNote[]): string[] {
 }
 
 function noteInferredManagers(plan: Plan): StderrNote[] {
-  return listSentObjects([plan])
-    .filter((sent) => sent.action !== "outOfScope" && sent.live.state === "live" && dependsOnApplier(sent))
-    .filter(({ applier }) => !followsFromUnit(applier, plan))
-    .flatMap(({ object, applier }) => noteInferredManager(formatObjectKey(object), applier));
+  return listObjectsWithInferredApplier(plan).flatMap(({ object, applier }) =>
+    noteInferredManager(formatObjectKey(object), applier),
+  );
 }
 
-/** Whether a flag or a deployer's object has named this applier. That a release is Helm 3's is still an inference. */
-function followsFromUnit(applier: Applier, { unit }: Plan): boolean {
-  const { isAssumed, records } = getToolProfile(unit);
-  if (!applier.decided || isAssumed) return false;
-  if (records !== undefined) return true;
-  return isHelmManager(applier.manager) && applier.with === "server-side";
-}
-
-/** Whether the inferred applier deserves a note. An uneventful client-side apply does not: it is kubectl's default. */
-function dependsOnApplier({ applier, action, findings }: SentObject): boolean {
-  const isUneventful =
-    (action === "unchanged" || action === "update") && findings.every(({ severity }) => severity === "hint");
-  return !(applier.decided && applier.with === "client-side" && isUneventful);
-}
-
-/** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */
 function noteInferredManager(subject: string, applier: Applier): StderrNote[] {
   const { evidence } = applier;
-  if (applier.decided)
-    return !isDeployerDeclared(applier)
-      ? [{ label: `applies ${describeApplier(applier)}`, subject, suffix: ` (${evidence})` }]
-      : [];
+  if (applier.decided) return [{ label: `applies ${describeApplier(applier)}`, subject, suffix: ` (${evidence})` }];
   if (applier.isExempt || !applier.ask)
     return [{ label: applier.isExempt ? "not applied" : "not checked", subject, reason: evidence }];
   const [likelyApplier] = applier.candidates;

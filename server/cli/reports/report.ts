@@ -5,21 +5,21 @@ import { planFlags } from "../flags/ciFlags.ts";
 import type { ParsedFlags } from "../flags/flags.ts";
 import { verifyFlags } from "../flags/verifyFlags.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
+import type { FindingLayout } from "../plan/findingLines.ts";
 import { chooseLayout } from "../plan/layout.ts";
-import { printPlan } from "../plan/planReport.ts";
+import { printChanges, printConclusion, printPlan } from "../plan/planReport.ts";
 import { composeResolveCommand } from "../resolve/resolveStep.ts";
-import { printSafeJson } from "../terminal/printable.ts";
+import { printLine, printSafeJson } from "../terminal/printable.ts";
 import { listAnnotations } from "./annotations.ts";
-import { listCaveatAnnotations, printBaseNotes } from "./baseNotes.ts";
+import { listCaveatAnnotations } from "./baseNotes.ts";
 import { listChangedFileAnnotations } from "./changedFiles.ts";
 import { printGithubAnnotations, printGitlabCodeQuality, printSarif } from "./ciFormats.ts";
+import { describeLossOfRun } from "./dataLoss.ts";
 import { buildJsonReport } from "./jsonReport.ts";
 import { printMarkdown } from "./markdown.ts";
 import type { ReportedObjectDiff } from "./objectDiffs.ts";
-import { printTextReport, summarizeRun } from "./textReport.ts";
 
 export interface ReportOptions extends CheckOptions {
-  readonly isFormatGiven: boolean;
   readonly resolveCommand: string | undefined;
 }
 
@@ -27,17 +27,8 @@ export function readReportOptions(parsedFlags: ParsedFlags): ReportOptions {
   return {
     ...verifyFlags.read(parsedFlags),
     ...planFlags.read(parsedFlags),
-    isFormatGiven: parsedFlags.getString("output") !== undefined,
     resolveCommand: composeResolveCommand(parsedFlags),
   };
-}
-
-/** A terminal gets the plan by default. Scripts and logs keep the text report. */
-export function withDefaultFormat<Options extends ReportOptions>(
-  options: Options,
-  { isStdoutTerminal }: CliEnvironment,
-): Options {
-  return isStdoutTerminal && !options.isFormatGiven ? { ...options, output: "plan" } : options;
 }
 
 export function printReport(
@@ -47,24 +38,19 @@ export function printReport(
   environment: CliEnvironment,
   followsDiff = false,
 ): string {
-  const layout = {
-    ...chooseLayout(options, environment),
-    printsFullCommands: options.printsFullCommands,
-    getFileName: run.getFileName,
-  };
+  const layout = chooseReportLayout(run, options, environment);
   switch (options.output) {
     case "plan":
-      return printPlan(run, followsDiff ? "beside-diff" : "whole", options.resolveCommand, layout);
     case "text":
-      return printTextReport(run, layout, followsDiff) + printBaseNotes(run);
+      return printPlan(run, followsDiff ? "beside-diff" : "whole", options.resolveCommand, layout);
     case "json":
       return `${printSafeJson(buildJsonReport(run))}\n`;
     case "markdown":
       return printMarkdown(run, diffs, options);
     case "github":
       return (
-        printGithubAnnotations([...listAnnotations(run), ...listChangedFileAnnotations(run)], summarizeRun(run)) +
-        printBaseNotes(run)
+        printGithubAnnotations([...listAnnotations(run), ...listChangedFileAnnotations(run)]) +
+        printConclusion(run, options.resolveCommand, layout)
       );
     case "gitlab":
       return printGitlabCodeQuality([
@@ -81,12 +67,20 @@ export function printReport(
   }
 }
 
-/** A code quality or SARIF report goes to a file, so the job's log gets the text report too. */
-export function logFindings(
-  run: PlanRun,
-  { output, color, printsFullCommands, isVerbose }: CheckOptions,
-  { stderr }: CliEnvironment,
-): void {
-  if (output === "gitlab" || output === "sarif")
-    stderr(printTextReport(run, { useColor: color === "always", printsFullCommands, isVerbose }) + printBaseNotes(run));
+/** Prints on stderr what a job's log would lack, since the format is read by a program. Call it before the report. */
+export function logPlan(run: PlanRun, options: ReportOptions, environment: CliEnvironment): void {
+  const { output, resolveCommand } = options;
+  const layout = chooseReportLayout(run, options, { ...environment, isStdoutTerminal: false, columns: undefined });
+  if (output === "github") environment.stderr(printChanges(run, "whole", layout));
+  if (output === "gitlab" || output === "sarif") environment.stderr(printPlan(run, "whole", resolveCommand, layout));
+  if (output === "json") for (const line of describeLossOfRun(run)) printLine(environment.stderr, line);
+}
+
+function chooseReportLayout(
+  { getFileName, failsOnLoss = false }: PlanRun,
+  options: ReportOptions,
+  environment: CliEnvironment,
+): FindingLayout {
+  const { printsFullCommands, live } = options;
+  return { ...chooseLayout(options, environment), printsFullCommands, getFileName, failsOnLoss, savedLivePath: live };
 }

@@ -5,11 +5,13 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { describeCaveats, mentionNewCluster } from "../../applyPlan/queries/public.ts";
-import { maxListedFields } from "../reports/findingText.ts";
 import { formatDiffLines } from "../terminal/diffLines.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { describeRestoration, type ResolveTextOptions } from "./resolutionText.ts";
+
+/** More fields of one manager are summarized. */
+export const maxListedFields = 5;
 
 const indent = "      ";
 const pinningRemark = "its patch overrides the chart and your values from now on";

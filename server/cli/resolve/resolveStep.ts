@@ -11,9 +11,6 @@ import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../fla
 import type { FlagGroup } from "../flags/flags.ts";
 import { combineFlags, type ParsedFlags } from "../flags/flags.ts";
 import { maskingFlags } from "../flags/maskingFlags.ts";
-import type { PlanRun } from "../model.ts";
-import { isAdoptedPlan, printAdoptionSteps } from "../reports/adoptedReleases.ts";
-import { sanitizeLine } from "../terminal/printable.ts";
 
 /** `check` tries this many disputed fields, so that a run with hundreds stays quick. `resolve` tries all. */
 const maxTriedDisputes = 25;
@@ -38,18 +35,6 @@ export function createCheckRequest(tries: ResolutionRequest["tries"]): Resolutio
  */
 export function areAllDisputesTried(plans: readonly Plan[]): boolean {
   return listFindings(plans).filter(({ isDisputed }) => isDisputed).length <= maxTriedDisputes;
-}
-
-/** The end of a text report with a conflict. An adopted release should not be upgraded at all, so it has its own steps. */
-export function printNextStep({ plans }: PlanRun, resolveCommand: string | undefined): string {
-  const adoptionSteps = printAdoptionSteps(plans);
-  const hasConflict = listFindings(plans.filter((plan) => !isAdoptedPlan(plan))).some(
-    ({ severity, isDisputed }) => severity === "error" && isDisputed,
-  );
-  return (
-    (adoptionSteps && `\n${adoptionSteps}`) +
-    (hasConflict ? `${sanitizeLine(describeResolveStep(resolveCommand))}\n` : "")
-  );
 }
 
 /** `resolveCommand` is undefined if this run's inputs cannot be repeated. */

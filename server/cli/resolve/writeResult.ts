@@ -10,7 +10,7 @@ import type { PastableCommand } from "../../repositoryPlan/migrate/public.ts";
 import { writeCommandFiles } from "../../repositoryPlan/migrate/public.ts";
 import { writeRewrites } from "../fix/rewrites.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
-import { hasRoomFor } from "../reports/findingText.ts";
+import { hasRoomFor } from "../plan/commandLines.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { listGitOpsSteps } from "./applyStep.ts";
 import { describeSuppressedStep } from "./choices.ts";
@@ -18,6 +18,7 @@ import type { CombinedResult } from "./combinedResult.ts";
 import { combineResult } from "./combinedResult.ts";
 import { describeDeferral } from "./deferral.ts";
 import type { FinalCommand } from "./finalCommand.ts";
+import { describeRemainingLoss } from "./remainingLoss.ts";
 import { describeApplyAfterSteps, describeRunWithoutChoices } from "./verdict.ts";
 
 export const changedMessage =
@@ -59,6 +60,7 @@ export async function writeIfUnchanged(
   const { files } = result.preview;
   const problems = await writeRewrites(files);
   if (problems.length === 0) return { files: files.map(({ path }) => path), commands: patches.commands };
+  await patches.remove();
   return {
     problems: [
       ...problems.map(({ file, problem }) => `cannot write ${getFileName(file)}: ${problem}`),
@@ -101,7 +103,7 @@ export function printNextSteps(
       `  ${finalCommand.line}`,
     );
   }
-  return `${lines.map(sanitizeLine).join("\n")}\n`;
+  return `${[...lines, ...describeRemainingLoss(run)].map(sanitizeLine).join("\n")}\n`;
 }
 
 /** Whether the commands are all that is left to do, and are short enough to need no run with `--write`. */

@@ -3,7 +3,7 @@
  * works in every shell. Invariant: a file is named after its content, so none is ever overwritten.
  */
 import { createHash } from "node:crypto";
-import { mkdir } from "node:fs/promises";
+import { mkdir, rm, rmdir } from "node:fs/promises";
 import path from "node:path";
 import type { AdvisedCommand, PatchCommand } from "../../../shared/ownership/model/finding.ts";
 import { composeCommandLine, patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
@@ -45,19 +45,42 @@ export function composePatchFileLine({ lineWithoutPatch, name }: PatchFile, fold
   return `${lineWithoutPatch} --patch-file ${composeCommandLine([file]) ?? name}`;
 }
 
-/** Undefined if all files are there afterwards. */
-export async function writePatchFiles(files: readonly PatchFile[], folder: string): Promise<WriteProblem | undefined> {
-  if (files.length === 0) return undefined;
-  // Ignore an error of mkdir: the folder may exist already, and otherwise the first patch reports the problem.
-  await mkdir(path.join(folder, patchFolder)).catch(() => undefined);
-  // The same holds for this write, which also leaves a .gitignore of the user's as it is.
-  await writeNewFile(folder, `${patchFolder}/.gitignore`, ignoreText);
-  for (const { name, text } of files) {
-    const outcome = await writeNewFile(folder, name, text);
-    if (outcome === "taken") return { problem: `${name} is there already with another patch, and is not written over` };
-    if (outcome !== "written") return outcome;
+interface WrittenPatches {
+  /** Removes what the write has created, for a caller whose next write fails. */
+  readonly remove: () => Promise<void>;
+}
+
+/** Writes all files or none. */
+export async function writePatchFiles(
+  files: readonly PatchFile[],
+  folder: string,
+): Promise<WrittenPatches | WriteProblem> {
+  if (files.length === 0) return { remove: async () => undefined };
+  const folderPath = path.join(folder, patchFolder);
+  // The folder may exist already. Any other error is reported for the first file.
+  const isFolderNew = await mkdir(folderPath).then(
+    () => true,
+    () => false,
+  );
+  const createdNames: string[] = [];
+  async function remove(): Promise<void> {
+    await Promise.allSettled(createdNames.map((name) => rm(path.join(folder, name))));
+    if (isFolderNew) await rmdir(folderPath).catch(() => undefined);
   }
-  return undefined;
+  const ignoreFile = { name: `${patchFolder}/.gitignore`, text: ignoreText };
+  for (const file of [ignoreFile, ...files]) {
+    const { name, text } = file;
+    const outcome = await writeNewFile(folder, name, text);
+    if (outcome === "created") createdNames.push(name);
+    // A .gitignore of the user's stays as it is.
+    else if (outcome !== "present" && !(outcome === "taken" && file === ignoreFile)) {
+      await remove();
+      return outcome === "taken"
+        ? { problem: `${name} is there already with another patch, and is not written over` }
+        : outcome;
+    }
+  }
+  return { remove };
 }
 
 export interface PastableCommand {
@@ -76,20 +99,21 @@ export async function writeCommandFiles(
   commands: readonly AdvisedCommand[],
   folder: string,
   shownFolder = ".",
-): Promise<{ readonly commands: readonly PastableCommand[] } | WriteProblem> {
+): Promise<(WrittenPatches & { readonly commands: readonly PastableCommand[] }) | WriteProblem> {
   const planned = commands.map((command) => ({
     command,
     file: command.patch && toPatchFile(command.patch),
     undoFile: command.patch && toUndoFile(command.patch),
   }));
   const files = planned.flatMap(({ file, undoFile }) => [undoFile, file]).filter((file) => file !== undefined);
-  return (
-    (await writePatchFiles(files, folder)) ?? {
-      commands: planned.map(({ command, file, undoFile }) => ({
-        command,
-        line: file === undefined ? command.line : composePatchFileLine(file, shownFolder),
-        undoLine: undoFile && composePatchFileLine(undoFile, shownFolder),
-      })),
-    }
-  );
+  const written = await writePatchFiles(files, folder);
+  if ("problem" in written) return written;
+  return {
+    ...written,
+    commands: planned.map(({ command, file, undoFile }) => ({
+      command,
+      line: file === undefined ? command.line : composePatchFileLine(file, shownFolder),
+      undoLine: undoFile && composePatchFileLine(undoFile, shownFolder),
+    })),
+  };
 }

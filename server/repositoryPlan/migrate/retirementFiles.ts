@@ -46,8 +46,9 @@ export async function writeRetirementFiles(
       line: composePatchFileLine(onlyFile, folder),
       undoLine: composePatchFileLine(onlyUndoFile, folder),
     };
-    const problem = await writePatchFiles(files, path.resolve(cwd, folder));
-    return problem ?? { undo: undo.name, script: undefined, ...lines, linesByPatch: composeLines(folder) };
+    const written = await writePatchFiles(files, path.resolve(cwd, folder));
+    if ("problem" in written) return written;
+    return { undo: undo.name, script: undefined, ...lines, linesByPatch: composeLines(folder) };
   }
   const script = await writeScript(
     { ...scriptTexts, patches: files },

@@ -3,6 +3,7 @@
  * Invariant: one object that is refused does not stop the others, but is named and fails the script.
  */
 
+import { rm } from "node:fs/promises";
 import path from "node:path";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -78,8 +79,13 @@ export async function writeScript(
   for (const candidate of names) {
     const outcome = await writeNewFile(cwd, candidate, text);
     if (outcome === "taken") continue;
-    if (outcome !== "written") return outcome;
-    return (await writePatchFiles(script.patches, path.dirname(path.resolve(cwd, candidate)))) ?? { name: candidate };
+    if (typeof outcome === "object") return outcome;
+    const file = path.resolve(cwd, candidate);
+    const patches = await writePatchFiles(script.patches, path.dirname(file));
+    if (!("problem" in patches)) return { name: candidate };
+    // A script without its patches cannot run, and would keep its name from the next attempt.
+    if (outcome === "created") await rm(file, { force: true });
+    return patches;
   }
   return { problem: `${names.at(-1)} is there already and is not written over: name another file with ${flag}` };
 }

@@ -1,5 +1,6 @@
 /** A release that Helm installed, and whose objects Argo CD has applied since. */
 import { afterEach, expect, test, vi } from "vitest";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { createAdoptedRelease } from "../../support/adoptedRelease.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -14,12 +15,15 @@ async function run(command: string, application: string, isInCluster: boolean, h
 }
 
 const listAdvice = (output: string): readonly string[] =>
-  [...output.matchAll(/^ {2}help: (.*)/gm)].map(([, text = ""]) => text);
+  (JSON.parse(output) as JsonReport).findings.flatMap(({ severity, advice }) =>
+    severity === "hint" ? [] : (advice ?? []),
+  );
 const stop = "Application web deploys this release now: stop upgrading it with Helm";
 
 test("all advice starts with stopping Helm, and none removes Argo CD or forces", async () => {
   const output = await run("check", "web", true);
-  expect(listAdvice(output).map((advice) => advice.split(". ")[0])).toEqual([stop, stop]);
+  const advice = listAdvice(await run("check -o json", "web", true));
+  expect(new Set(advice.map((text) => text.split(". ")[0]))).toEqual(new Set([stop]));
   expect(output).not.toMatch(/cascade|force/);
 });
 
@@ -42,7 +46,7 @@ test.each([
   ["platform", true],
   ["web", false],
 ])("the advice is conditional for the Application %s, in the cluster: %s", async (application, isInCluster) => {
-  expect(listAdvice(await run("check", application, isInCluster))).toContainEqual(
+  expect(listAdvice(await run("check -o json", application, isInCluster))).toContainEqual(
     expect.stringMatching(
       `^If Application ${application} deploys this release now, stop upgrading it with Helm. To keep it only here`,
     ),

@@ -31,7 +31,7 @@ describe("admission pinned the image at the last sync", () => {
     const { stdout } = await cli("check -f argo -f apps -R --live live.yaml --crds crds.yaml", { cwd: root });
     expect(stdout).toMatch(
       new RegExp(
-        `deployment.yaml:14:11: warning: Application tunnel ${phrase}.*IncludeMutationWebhook.*${verdict}`,
+        `! image .*deployment.yaml:14.* Application tunnel ${phrase}.*IncludeMutationWebhook.*${verdict}`,
         "s",
       ),
     );
@@ -74,7 +74,7 @@ describe("a dry run", () => {
 
   test("has each warning of the server shown and counted", async () => {
     const { code, stdout } = await verify("ConfigMap");
-    expect(stdout).toMatch(/warns: first: planted.*warns: second.*with 2 warnings.*1 to create; 2 warnings/s);
+    expect(stdout).toMatch(/warns: first: planted.*warns: second.*with 2 warnings.*1 to create, 2 warnings/s);
     expect(code).toBe(1);
   });
 
@@ -171,7 +171,7 @@ describe("pod admission, without a cluster", () => {
       "app/quota.yaml": printObjects(quota),
     });
     write("app/web.yaml", printObjects(deployment({}, { hostNetwork: true })));
-    const { stdout } = await cli("check -R -f . --base HEAD", { cwd: root });
+    const { stdout } = await cli("check -R -f . --base HEAD --verbose", { cwd: root });
     expect(Array.from(stdout.matchAll(/\[(pod-\w+)\]/g), ([, code]) => code).sort()).toEqual(codes);
   });
 });

@@ -21,8 +21,8 @@ test.each([
   ],
 ])("%s reports its conflict", async (_, folder, manifest) => {
   const { code, stdout } = await check(folder, manifest);
-  expect(stdout).toContain("apply-conflict");
-  expect(stdout).toMatch(/Apply will fail.*replicas/);
+  expect(stdout).toContain("will fail: 1 conflict");
+  expect(stdout).toMatch(/✗ replicas .* conflicts with/);
   expect(code).toBe(1);
 });
 

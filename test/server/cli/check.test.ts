@@ -65,13 +65,12 @@ describe("the examples", () => {
     expect(code).toBe(1);
   });
 
-  test("verbose output: code frames on stdout, the inferred manager and its evidence on stderr", async () => {
+  test("verbose output has the place, the rule code, and the inferred manager with its evidence", async () => {
     const { stdout, stderr } = await cli(`${examples} --verbose`);
-    expect(stdout).toMatch(
-      /^examples[\\/]shop[\\/]storefront\.yaml:11:3: error: .*HPA.* \[apply-conflict\]\n {2}Deployment shop\/storefront \.spec\.replicas\n {2}10 \| spec:\n> 11 \| {3}replicas: 2 # before the HPA came\n {5}\| {3}\^{8}\n/m,
-    );
-    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\nTo choose: /);
-    expect(stderr).toMatch(/^applies server-side as team-cd: .*storefront and 4 more/);
+    expect(stdout).toMatch(/✗ replicas .*HPA +examples[\\/]shop[\\/]storefront\.yaml:11\n.* \[apply-conflict\]\n/);
+    expect(stdout).toMatch(/will fail: \d conflicts\.\nTo choose: /);
+    expect(stdout.match(/^i .*: assumed to be applied server-side as team-cd \(because /gm)).toHaveLength(1);
+    expect(stderr).toBe("");
   });
 
   test("colour follows the terminal and --color", async () => {
@@ -86,16 +85,16 @@ describe("the examples", () => {
   test("--force-conflicts reports takeovers instead of failures", async () => {
     const { code, stdout, stderr } = await cli(`${examples} --field-manager team-cd --force-conflicts --verbose`);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-    expect(stdout).not.toContain("kubectl will answer");
-    expect(stdout).toMatch(/warning: Each apply will cut replicas .*HPA/);
-    expect(stdout).toMatch(/\n5 objects in 4 files: 4 to update, 1 unchanged; \d+ warnings\n$/);
+    expect(stdout).not.toMatch(/will answer|assumed/);
+    expect(stdout).toMatch(/ Each apply will cut replicas .*HPA/);
+    expect(stdout).toMatch(/^The apply to .* will .*overwrite \d+ values of others\.$/m);
   });
 
   test("a saved live object among the inputs is not checked as a manifest", async () => {
-    const { code, stdout, stderr } = await cli("check -R -f examples --live examples/live");
+    const { code, stdout } = await cli("check -R -f examples --live examples/live");
     expect(code).toBe(1);
-    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\nTo choose: /);
-    expect(stderr).toMatch(/^not compared: examples[\\/]live[\\/]configmap\.yaml:1 and 4 more; .*live object/m);
+    expect(stdout).toMatch(/will fail: \d conflicts\.\nTo choose: /);
+    expect(stdout).toMatch(/^i examples[\\/]live[\\/]configmap\.yaml:1, .*: not compared: .*live object/m);
   });
 });
 
@@ -103,12 +102,12 @@ describe("exit codes", () => {
   const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings, namespace: shop}\ndata: {a: b}\n";
 
   test.each<[string, ObjectReadResult, number, RegExp]>([
-    ["absent", { state: "absent", source }, 0, /^$/],
+    ["absent", { state: "absent", source }, 0, /1 to create/],
     [
       "unreachable",
       { state: "unreachable", source, message: "prod: connection refused" },
       3,
-      /^not checked: ConfigMap shop\/settings; prod: connection refused\n$/,
+      /^\? ConfigMap settings: not checked: prod: connection refused\n/,
     ],
     ["slow", { state: "slow", source, message: "no answer in 5 s" }, 3, /no answer in 5 s/],
     ["denied", { state: "denied", source, message: "cannot get configmaps" }, 3, /cannot get configmaps/],
@@ -117,7 +116,7 @@ describe("exit codes", () => {
     ["of an unknown kind", { state: "noSuchKind", source, message: "no such kind" }, 1, /no such kind/],
   ])("a live object that is %s", async (_, answer, code, says) => {
     const result = await cli("check -f -", { stdin: manifest, cluster: answer });
-    expect(result.stderr).toMatch(says);
+    expect(result.stdout).toMatch(says);
     expect(result.code).toBe(code);
   });
 
@@ -131,12 +130,7 @@ describe("exit codes", () => {
     ],
     ["nothing", "", 2, /^error: cannot read <stdin>: it is empty; did the previous command fail\?\n$/],
     ["no Kubernetes object", "a: 1", 1, /^$/],
-    [
-      "an object that is not among the saved ones",
-      manifest,
-      0,
-      /^not checked: ConfigMap shop\/settings; it is not in the dump examples\/live\n$/,
-    ],
+    ["an object that is not among the saved ones", manifest, 0, /^$/],
   ])("%s", async (_, stdin, code, says) => {
     const result = await cli("check -f - --live examples/live", { stdin });
     expect(result.stderr).toMatch(says);
@@ -158,7 +152,9 @@ describe("exit codes", () => {
     const [plain, strict] = await Promise.all(
       ["", " --strict"].map((flag) => cli(`check -f - --live examples/live${flag}`, { stdin: manifest })),
     );
-    expect(plain?.stdout).toBe("1 object in 1 file: 1 not checked (there is no live object to compare with)\n");
+    expect(plain?.stdout).toMatch(
+      /^\? ConfigMap settings: not checked: not in the dump examples\/live\n.*: 1 not checked\.\n$/s,
+    );
     expect([plain?.code, strict?.code]).toEqual([0, 1]);
   });
 
@@ -181,7 +177,7 @@ describe("exit codes", () => {
     const strict = await cli(`check -R -f ${folderWith(tree).root} --live examples/live --strict`);
     expect(strict).toMatchObject({
       code,
-      stdout: expect.stringMatching(code === 0 ? /1 to create; no findings|nothing was checked/ : /1 not checked \(/),
+      stdout: expect.stringMatching(code === 0 ? /1 to create\.|Nothing was checked/ : /: 1 not checked/),
     });
   });
 
@@ -191,9 +187,7 @@ describe("exit codes", () => {
     await writeFile(path.join(folder, "values.yaml"), "replicas: 2\n");
     const { code, stderr } = await cli("check -f - --live .", { cwd: folder, stdin: manifest });
     await rm(folder, { recursive: true });
-    expect(stderr).toMatch(
-      /^error: cannot read all of live\.yaml: .+\nwarning: skipped .* in values\.yaml\nnot checked: ConfigMap shop\/settings; .*\n$/,
-    );
+    expect(stderr).toMatch(/^error: cannot read all of live\.yaml: .+\nwarning: skipped .* in values\.yaml\n$/);
     expect(code).toBe(2);
   });
 
@@ -247,10 +241,10 @@ data:
   });
 
   test("are masked with dots in the code frame", async () => {
-    const { stdout } = await cli("check -f manifest.yaml --live live.yaml --field-manager ci --verbose", { cwd });
-    expect(stdout).toContain(
-      "  5 |   user: ••••••••••••••••\n> 6 |   token: •••••••••••• • •••••••\n    |   ^^^^^\n  7 |   other: •\n",
-    );
+    const stdin = manifest.replace("\ndata:", "\ndata:\n  first: YQ==").replace("  user:", "  us er:");
+    const { stdout } = await cli("check -f - --field-manager ci", { stdin, cluster: { state: "absent", source } });
+    expect(stdout).toMatch(/> \d \| .*•/);
+    expect(stdout).not.toMatch(/c3Zj|aHVu|c3dv|YQ==|rotated/);
   });
 
   test("are not printed for a Secret that does not parse", async () => {

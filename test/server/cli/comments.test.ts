@@ -220,7 +220,7 @@ test("only a plan without changes, problems and gaps is marked as empty", async 
 test.each(["check -o gitlab", "check -o sarif", "diff -o gitlab"])("%s shows the findings in the log", async (line) => {
   const { root } = folderWith({ "a.yaml": print([deployment("web:1", "1", { replicas: "many" })]) });
   const { stdout, stderr } = await cli(`${line} -f a.yaml`, { cwd: root, cluster: {} });
-  expect(stderr).toMatch(/^a\.yaml:2:\d+: error: .*replicas must be a number.*^Apply will fail: 1 error\n$/ms);
+  expect(stderr).toMatch(/^✗ .*replicas must be a number.*a\.yaml:2\n.*will fail: 1 error\.\n$/s);
   expect(JSON.stringify(JSON.parse(stdout))).toContain("replicas must be a number");
 });
 

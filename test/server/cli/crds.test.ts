@@ -69,12 +69,10 @@ test("an atomic list conflicts", async () => {
 });
 
 test("without --crds no CRD is searched for, and lists are not checked", async () => {
-  const stderr =
-    "lists not checked: Gadget shop/g; no schema found, give the CustomResourceDefinition with --crds FILE\n";
   expect(await check({ "crd.yaml": definition("atomic"), "live.yaml": atomic }, "")).toEqual({
     code: 0,
-    stdout: "1 object in 1 file: 1 not checked (no schema is known for shop.example.org/v1 Gadget)\n",
-    stderr,
+    stdout: expect.stringMatching(/no schema is known for shop.example.org\/v1 Gadget\n.*--crds FILE\n/),
+    stderr: "",
   });
 });
 

@@ -34,7 +34,7 @@ describe("the options", () => {
   });
 
   test.each<[string, object]>([
-    ["helm upgrade -i web c -o json --verify --color never", { output: "text", verify: false, color: "auto" }],
+    ["helm upgrade -i web c -o json --verify --color never", { output: "plan", verify: false, color: "auto" }],
     ["helm upgrade web c -n auto --server-side auto", { namespace: "auto", applyWith: undefined }],
     ["helm upgrade web c --server-side=false", { applyWith: "helm3", upgradeFlags: { requiredRelease: "present" } }],
     ["oc apply -f a --server-side", { inputs: ["a"], fieldManager: "kubectl" }],
@@ -208,7 +208,7 @@ describe("a kuberc, without a command,", () => {
         client: createFakeCluster().cluster,
         variables,
       });
-    expect(await run("")).toMatchObject({ code: 1, stderr: expect.stringContaining("gives kubectl apply --context,") });
+    expect(await run("")).toMatchObject({ code: 1, stdout: expect.stringContaining("gives kubectl apply --context,") });
     expect(await run(" --context prod")).toMatchObject({ code: 0 });
   });
 });

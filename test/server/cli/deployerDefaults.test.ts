@@ -106,7 +106,7 @@ describe("a kustomize plugin", () => {
     const { code, stdout } = await check({ ...before, "flux.yaml": flux }, addPlugin(key, config));
     expect([code, stdout]).toEqual([
       1,
-      expect.stringMatching(/error: Apply of shop will fail: Flux runs no kustomize plugins/),
+      expect.stringMatching(/✗ Apply of shop will fail: Flux runs no kustomize plugins/),
     ]);
     expect(stdout).toMatch(message);
   });
@@ -132,7 +132,7 @@ describe("a kustomize plugin", () => {
       { ...before, "argo.yaml": argo.print(argo.createApplication()) },
       edits,
     );
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/will fail: secret.\w+ is not encrypted with SOPS/)]);
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/✗ .*secret.\w+ is not encrypted with SOPS/)]);
     expect(stdout + stderr).not.toContain("planted");
   });
 
@@ -149,8 +149,8 @@ describe("a kustomize plugin", () => {
 });
 
 test.each([
-  ["stays", "", "1 to update, 2 unchanged; no findings"],
-  ["gets a label", ", labels: {team: blue}", "3 to update; no findings"],
+  ["stays", "", ": 1 to update."],
+  ["gets a label", ", labels: {team: blue}", "3 to update."],
 ])("an object that has only a name %s", async (_, labels, summary) => {
   const print = (level: string, more: string): Tree => ({
     "all.yaml": [
@@ -189,7 +189,7 @@ describe("a sync option that Argo CD does not know", () => {
     const { code, stdout } = await check(before, {
       "app/all.yaml": before["app/all.yaml"].replace("ReadWriteOnce", "ReadWriteMany"),
     });
-    expect([code, stdout]).toEqual([1, expect.stringContaining("[immutable-field]")]);
+    expect([code, stdout]).toEqual([1, expect.stringContaining("can't change once")]);
     expect(stdout).toContain("Argo CD ignores the unknown sync option RetryOnError=true");
   });
 

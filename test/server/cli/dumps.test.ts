@@ -36,7 +36,7 @@ describe.each<[string, Readonly<Record<string, string>>]>([
       ...dump,
       "app.yaml": manifests,
     });
-    expect(stdout).toContain("2 unchanged");
+    expect(stdout).toContain("Nothing changes: 2 objects");
   });
 });
 
@@ -71,7 +71,7 @@ test("manifests in subfolders need -R", async () => {
 test("a folder that also holds the manifests is read without its subfolders, which a warning names", async () => {
   const files = { "one.json": `${one}`, "app/all.yaml": manifests, "more/two.json": `${two}` };
   const { stdout, stderr } = await run("check -f app --live . --field-manager ci", files);
-  expect(stdout).toContain("1 unchanged, 1 not checked");
+  expect(stdout).toMatch(/^\? ConfigMap two: not checked: .*: 1 not checked\./s);
   expect(stderr).toContain("app and more were not read");
 });
 
@@ -89,7 +89,7 @@ test.each([
   const { root } = folderWith({ "app.yaml": manifests, "dump/all.json": `[${one}, ${two}]`, [name]: manifests });
   utimesSync(path.join(root, "dump/all.json"), 1, 1);
   const { stdout } = await cli(`check -f app.yaml --live dump --field-manager ci${flag}`, { cwd: root });
-  expect(stdout).toContain("2 unchanged");
+  expect(stdout).toContain("Nothing changes: 2 objects");
 });
 
 test("a manifest in a subfolder is no live object", async () => {

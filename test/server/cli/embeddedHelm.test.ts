@@ -32,7 +32,8 @@ ${metadata}spec:
   for (const entry of object.metadata.managedFields)
     entry.time = entry.manager === installer ? installedAt : "2026-02-01T00:00:00Z";
   writeFileSync(path.join(root, "live.json"), JSON.stringify(object));
-  return (await cli("check -f web.yaml --live live.json --field-manager ci --server-side", { cwd: root })).stdout;
+  return (await cli("check -f web.yaml --live live.json --field-manager ci --server-side --verbose", { cwd: root }))
+    .stdout;
 }
 
 test("a field that only the install holds is left behind", async () => {

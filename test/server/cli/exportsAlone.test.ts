@@ -42,8 +42,9 @@ describe.each(["-f x.yaml", "-f x.yaml --live x.yaml", "-f ."])("%s", (flags) =>
     const { code, stdout, stderr } = await run(`check ${flags}`, { "x.yaml": stringify(list) });
     expect(stdout).toContain("Apply will fail with --server-side: only the server writes managedFields");
     expect(stdout).toContain("kubectl ownership fix --unowned");
-    expect(stdout).toContain("for 2 of 2 objects");
-    expect(stderr).not.toMatch(/error|not in the dump/);
+    expect(stdout).toContain("will fail: 2 errors.");
+    expect(stderr).toBe("");
+    expect(stdout).not.toContain("not in the dump");
     expect(code).toBe(1);
   });
 
@@ -110,7 +111,7 @@ describe("dumps among manifests", () => {
       `check ${flags} --live live.yaml --server-side --force-conflicts`,
       files,
     );
-    expect(stderr).toContain("this is a live object");
+    expect(stdout).toContain("this is a live object");
     expect(stdout + stderr).not.toContain("error");
     expect(code).toBe(0);
   });

@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
@@ -28,14 +28,10 @@ function scaleDown(whenScaled: string): string {
   }).root;
 }
 
-test("--fail-on data-loss fails on a warning that loses data, and on no other", async () => {
+test("by default, a warning fails the check if it loses data, and no other does", async () => {
   const run = (whenScaled: string, flags: string) =>
     cli(`${check} --force-conflicts -o json${flags}`, { cwd: scaleDown(whenScaled) });
-  const results = [
-    await run("Delete", " --fail-on data-loss"),
-    await run("Delete", ""),
-    await run("Retain", " --fail-on data-loss"),
-  ];
+  const results = [await run("Delete", ""), await run("Delete", " --fail-on error"), await run("Retain", "")];
   expect(results.map(({ code }) => code)).toEqual([1, 0, 0]);
   const { findings }: JsonReport = JSON.parse(results[0]?.stdout ?? "");
   expect(findings.filter(({ dataLoss }) => dataLoss)).toMatchObject([{ code: "loses-claims", severity: "warning" }]);
@@ -51,7 +47,48 @@ test("a command is in help and in the JSON advice, and not in the message", asyn
   const { command = "none", advice, message } = findings.find(({ severity }) => severity === "error") ?? {};
   expect(command).toMatch(/^kubectl .*\S$/);
   expect([advice?.includes(command), message?.includes("kubectl")]).toEqual([true, false]);
-  expect((await cli(`${check} --full-commands`, { cwd })).stdout).toContain(
-    `help: To migrate the stored objects, run \`${command}\``,
-  );
+  expect((await cli(`${check} --full-commands`, { cwd })).stdout).toContain(`  ${command}\n`);
+});
+
+describe("a loss of data", () => {
+  const inputs = "-f manifest.yaml --live live.yaml --force-conflicts";
+  const run = (line: string) => cli(line.replace("INPUTS", inputs), { cwd: scaleDown("Delete") });
+  const lastLineOfLoss = /Data loss: StatefulSet \S*till\.( `)?\n$/;
+
+  test.each([
+    ["plan", "stdout"],
+    ["markdown", "stdout"],
+    ["github", "stdout"],
+    ["json", "stderr"],
+    ["gitlab", "stderr"],
+    ["sarif", "stderr"],
+  ] as const)("fails check -o %s, whose %s ends with it", async (format, stream) => {
+    const answer = await run(`check INPUTS -o ${format}`);
+    expect([answer.code, answer[stream]]).toEqual([1, expect.stringMatching(lastLineOfLoss)]);
+  });
+
+  test.each(["plan", "markdown", "github", "gitlab", "sarif"])("can be accepted as -o %s says", async (format) => {
+    const advice = "If that is meant, pass --fail-on error, or ignore loses-claims in .field-ownership.yaml";
+    expect((await run(`check INPUTS -o ${format}`)).stdout).toContain(advice);
+    const accepted = await run(`check INPUTS -o ${format} --fail-on error`);
+    expect(accepted).toMatchObject({ code: 0, stdout: expect.not.stringContaining(advice) });
+  });
+
+  test("passes once its rule is ignored", async () => {
+    const cwd = scaleDown("Delete");
+    const config = 'paths: [{path: "**", ignores: [{code: loses-claims, reason: the third till has closed}]}]';
+    writeFileSync(path.join(cwd, ".field-ownership.yaml"), config);
+    expect((await cli(`check ${inputs}`, { cwd })).code).toBe(0);
+  });
+
+  test("fails resolve, unless it is accepted", async () => {
+    const { code, stdout } = await run("resolve INPUTS --yes");
+    expect([code, stdout]).toEqual([1, expect.stringMatching(lastLineOfLoss)]);
+    expect(JSON.parse((await run("resolve INPUTS --yes -o json")).stdout).resolved).toBe(false);
+    expect((await run("resolve INPUTS --yes --fail-on error")).code).toBe(0);
+  });
+
+  test("is a difference for diff", async () => {
+    expect((await run("diff INPUTS")).code).toBe(1);
+  });
 });

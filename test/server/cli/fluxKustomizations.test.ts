@@ -169,7 +169,7 @@ test.each(["live.yaml", "live-after.yaml"])(
   async (file) => {
     const { run } = await checkFleet("left-by-helm", {}, { isFleet: false, inputs: "-f apps -f clusters", live: file });
     expect((await run("check")).stdout).toMatch(
-      /warning: .*won't delete .*DB_HOST.*, left over from Helm.*To take over from Helm, get a preview and the patch from `kubectl ownership migrate --retire helm`/s,
+      /! .*won't delete .*DB_HOST.*, left over from Helm.*To take over from Helm, get a preview and the patch from `kubectl ownership migrate --retire helm`/s,
     );
   },
 );

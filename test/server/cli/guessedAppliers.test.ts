@@ -1,5 +1,7 @@
 /** A pass that rests on a guessed deployer is tried with its alternative, and is no all-clear if that fails. */
+
 import { expect, test } from "vitest";
+import { allClear } from "../../support/allClear.ts";
 import { cli } from "../../support/cli.ts";
 import { setUp } from "../../support/resolve.ts";
 
@@ -17,9 +19,7 @@ test.each([
   ["kustomize-controller", "--server-side", "Flux"],
 ])("the verdict for an object of %s names its condition: %s", async (owner, flags, name) => {
   const { stdout, code } = await check(owner, flags);
-  expect(stdout).toContain(
-    `warning: Apply will fail if kubectl applies this file with --server-side: ${name} set data.a`,
-  );
+  expect(stdout).toContain(`: Apply will fail if kubectl applies this file with --server-side: ${name} set data.a`);
   expect(stdout).toContain("1 not checked");
   expect(code).toBe(0);
   expect((await check(owner, `${flags} --strict`.trim())).code).toBe(1);
@@ -29,7 +29,7 @@ test.each(["Terraform", "pulumi-kubernetes-1a2b"])(
   "--server-side means kubectl over an object of %s",
   async (owner) => {
     const { stdout, code } = await check(owner, "--server-side");
-    expect([code, stdout]).toEqual([1, expect.stringContaining("[apply-conflict]")]);
+    expect([code, stdout]).toEqual([1, expect.stringContaining("will fail: 1 conflict")]);
   },
 );
 
@@ -66,19 +66,18 @@ function checkService(type: string) {
 
 test("a number in place of its text is a changed value, and no mere notation", async () => {
   const { stdout } = await checkService("ClusterIP");
-  expect(stdout).toContain("warning: Apply will fail if kubectl applies this file with --server-side");
+  expect(stdout).toContain(": Apply will fail if kubectl applies this file with --server-side");
 });
 
 test("an apply that the server refuses gets no condition", async () => {
   const { stdout, code } = await checkService("Bogus");
-  expect([code, stdout]).toEqual([1, expect.stringContaining("[invalid-field]")]);
+  expect([code, stdout]).toEqual([1, expect.stringContaining('type is "Bogus"')]);
   expect(stdout).not.toContain("if kubectl applies");
 });
 
 test("a field that the guessed deployer overwrites keeps its one warning", async () => {
   const { stdout } = await check("kubectl-create=Update");
-  expect(stdout).toContain("[takes-over]");
-  expect(stdout).toContain("1 to update; 1 warning");
+  expect(stdout.match(/^ *! .*/gm)).toEqual([expect.stringContaining("overwrites kubectl create")]);
 });
 
 test.each([
@@ -89,6 +88,6 @@ test.each([
   ["the file only adds a field", "Terraform", "", `${changed.replace("new", "old")}  c: new\n`],
 ])("nothing is asked if %s", async (_, owner, flags, manifest) => {
   const { stdout } = await check(owner, flags, manifest);
-  expect(stdout).toContain("no findings");
+  expect(stdout).toMatch(allClear);
   expect(stdout).not.toContain("not checked");
 });

@@ -39,7 +39,7 @@ test.each([
 ])("%s is no hook if %j applied it: %s", async (annotation, managers, flags) => {
   expect(await checkChange(annotation, managers, flags)).toMatchObject({
     code: 1,
-    stdout: expect.stringContaining("Apply will fail"),
+    stdout: expect.stringContaining("will fail: 1 "),
   });
 });
 
@@ -52,8 +52,7 @@ test.each([
 ])("%s is a hook if %j applied it: %s", async (annotation, managers, flags) => {
   expect(await checkChange(annotation, managers, flags)).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining("1 to create; no findings"),
-    stderr: expect.stringContaining(`a hook (${annotation})`),
+    stdout: expect.stringMatching(new RegExp(String.raw`a hook \(${annotation}\).*1 to create\.`, "s")),
   });
 });
 

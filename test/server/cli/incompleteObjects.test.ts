@@ -23,8 +23,10 @@ test.each([
   ["apiVersion", "kind: ConfigMap\nmetadata: {name: web}\n"],
   ["apiVersion", "apiVersion: v1\nkind: List\nitems:\n- {kind: ConfigMap, metadata: {name: web}}\n"],
 ])("an object without %s is not checked: %j", async (field, text) => {
-  const { code, stdout, stderr } = await checkFolder(text);
-  expect(stderr).toContain(`other.yaml:1; an object has no ${field}, so it cannot be applied. Set ${field}`);
+  const { code, stdout } = await checkFolder(text);
+  expect(stdout).toContain(
+    `other.yaml:1: not checked: an object has no ${field}, so it cannot be applied\n    Set ${field}`,
+  );
   expect(stdout).toContain("1 not checked");
   expect(code).toBe(1);
 });
@@ -37,7 +39,7 @@ test.each([
 ])("other YAML is no gap: %j", async (text) => {
   expect(await checkFolder(text)).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining("1 to create; no findings"),
+    stdout: expect.stringContaining("1 to create."),
   });
 });
 
@@ -48,12 +50,12 @@ test("a chart that renders an empty name is not checked", async () => {
     "shop/templates/valid.yaml": valid,
     "shop/templates/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Values.name }}\n",
   });
-  const { code, stderr } = await cli("check --helm shop --release shop --strict", {
+  const { code, stdout } = await cli("check --helm shop --release shop --strict", {
     cwd: root,
     cluster,
     variables: { PATH: pathWithHelm() },
   });
-  expect(stderr).toMatch(/shop\/templates\/web\.yaml:1; an object has no metadata\.name/);
+  expect(stdout).toMatch(/shop\/templates\/web\.yaml:1: not checked: an object has no metadata\.name/);
   expect(code).toBe(1);
 });
 
@@ -62,11 +64,11 @@ const nestedList =
   "apiVersion: v1\nkind: List\nitems:\n- apiVersion: v1\n  kind: List\n  items:\n  - {apiVersion: v1, kind: ConfigMap, metadata: {name: web}}\n";
 
 test.each([
-  [`${web}---\nspec: {x: 1}\n`, "other.yaml:4; a document lacks apiVersion or kind"],
-  [`replicas: 3\n---\n${web}`, "other.yaml:1; a document lacks apiVersion or kind"],
-  [nestedList, "other.yaml:1; a List contains another List"],
+  [`${web}---\nspec: {x: 1}\n`, "other.yaml:4: not checked: a document lacks apiVersion or kind"],
+  [`replicas: 3\n---\n${web}`, "other.yaml:1: not checked: a document lacks apiVersion or kind"],
+  [nestedList, "other.yaml:1: not checked: a List contains another List"],
 ])("a document that kubectl refuses is not checked: %j", async (text, note) => {
-  expect(await checkFolder(text)).toMatchObject({ code: 1, stderr: expect.stringContaining(note) });
+  expect(await checkFolder(text)).toMatchObject({ code: 1, stdout: expect.stringContaining(note) });
 });
 
 test.each(["apiVersion: v1\nkind: List\nitems: []\n", "null\n", "apiVersion: kuttl.dev/v1beta1\nkind: TestStep\n"])(
@@ -74,7 +76,7 @@ test.each(["apiVersion: v1\nkind: List\nitems: []\n", "null\n", "apiVersion: kut
   async (text) => {
     expect(await checkFolder(`${web}---\n${text}`)).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining("2 to create; no findings"),
+      stdout: expect.stringContaining("2 to create."),
     });
   },
 );
@@ -87,7 +89,7 @@ test("kustomize applies the items of a nested List", async () => {
   });
   expect(await cli("check -f valid.yaml -f list.yaml --strict", { cwd: root, cluster })).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining("2 to create; no findings"),
+    stdout: expect.stringContaining("2 to create."),
   });
 });
 
@@ -106,5 +108,5 @@ test.each([
     cluster,
     variables: { PATH: pathWithHelm() },
   });
-  expect(answer).toMatchObject({ code: 1, stderr: expect.stringContaining(note) });
+  expect(answer).toMatchObject({ code: 1, stdout: expect.stringContaining(note) });
 });

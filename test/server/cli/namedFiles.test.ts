@@ -12,7 +12,9 @@ const cluster = {
 
 test("a comma separates files, as in kubectl, unless a file has that name", async () => {
   const { root: cwd } = folderWith({ "a.yaml": configMap("a"), "b.yaml": configMap("b"), "c,d.yaml": configMap("c") });
-  expect((await cli("check -f a.yaml,b.yaml -f c,d.yaml", { cwd, cluster })).stdout).toContain("3 objects in 3 files");
+  expect((await cli("check -f a.yaml,b.yaml -f c,d.yaml", { cwd, cluster })).stdout).toContain(
+    "ConfigMap a, b, c: to create",
+  );
 });
 
 test("a folder's Kustomization without an extension is found", async () => {

@@ -34,7 +34,7 @@ test.each([
 ])("%s that git-crypt has locked is not checked, and the rest is", async (_, line, files) => {
   const world = { cwd: createLockedFolder(files), cluster: {} };
   const { code, stdout } = await cli(`check ${line}`, world);
-  expect(stdout).toMatch(/1 to create, 1 not checked \(.*encrypted with git-crypt\)/);
+  expect(stdout).toMatch(/encrypted with git-crypt\n.*1 to create, 1 not checked\./s);
   expect(code).toBe(0);
   expect((await cli(`check ${line} --strict`, world)).code).toBe(1);
   expect((await cli(`check ${line} --strict --out-of-scope encrypted`, world)).code).toBe(0);
@@ -54,13 +54,13 @@ test("a refused Secret exits 3 until its kind or cause is accepted, and every re
   const world = { cwd: folderWith({ "a.yaml": `${settings}---\n${secret}` }).root, cluster: denied };
   expect(await cli("check -f a.yaml", world)).toMatchObject({
     code: 3,
-    stderr: expect.stringContaining("--out-of-scope Secret, which can let even data loss pass the check"),
+    stdout: expect.stringContaining("--out-of-scope Secret, which can let even data loss pass the check"),
   });
   expect((await cli("check -f a.yaml --out-of-scope ConfigMap,encrypted", world)).code).toBe(3);
   expect(await cli("check -f a.yaml --strict --out-of-scope not-permitted", world)).toEqual({
     code: 0,
     stdout:
-      "+ ConfigMap default/web: to create\n2 objects in 1 file: 1 to create, 1 out of scope (not-permitted); no findings\n",
+      "+ ConfigMap web: to create\n\nThe apply to test/default will succeed: 1 to create, 1 out of scope (not-permitted).\n",
     stderr: "",
   });
   for (const output of ["markdown", "github", "gitlab", "sarif"]) {
@@ -88,7 +88,10 @@ test("the project file accepts a kind by path, also in a SOPS file, and hides no
     stderr: expect.stringContaining("an item of outOfScope is a kind"),
   });
   expect((await check("staging/db.yaml")).code).toBe(1);
-  expect(await check("prod/wrong.yaml")).toMatchObject({ code: 1, stdout: expect.stringContaining("[wrong-type]") });
+  expect(await check("prod/wrong.yaml")).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining("must be a string"),
+  });
 });
 
 test("an unknown cause is a usage error", async () => {

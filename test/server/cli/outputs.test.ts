@@ -6,11 +6,12 @@
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { symlinkSync } from "node:fs";
+import { readdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { runCommandLine } from "../../../server/cli/run.ts";
 import { folderWith } from "../../support/folder.ts";
+import { setUp } from "../../support/resolve.ts";
 
 const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {x: "1"}\n';
 const main = path.resolve(import.meta.dirname, "../../../server/cli/main.ts");
@@ -51,7 +52,7 @@ test.each<[string, Readonly<Record<string, string>>, RegExp]>([
 
 test("an unparsable file that is not a manifest is skipped", async () => {
   const { root } = folderWith({ "m/tsconfig.json": "{ // ours\n", "m/good.yaml": manifest, "live/other.yaml": "" });
-  expect((await check(root, "check", "-f", "m", "--live", "live")).stderr).toContain("not compared: m/tsconfig.json:1");
+  expect((await check(root, "check", "-f", "m", "--live", "live")).stdout).toContain("m/tsconfig.json:1: not compared");
 });
 
 test("devices and pipes found in a folder are errors, and are not read", async () => {
@@ -110,8 +111,17 @@ test("a pipe given with -f is read, even if its writer is slow", async () => {
   const { code, stdout } = await runInShell(
     `exec "$NODE" "$MAIN" check -f ${late} --live '${root}/live' --color never`,
   );
-  expect(stdout).toContain("1 object in 1 file");
+  expect(stdout).toContain("1 not checked");
   expect(code).toBe(0);
+});
+
+test("a file that takes only a part of the output: exit code 74", async () => {
+  const { root } = folderWith();
+  expect(await runInShell(`ulimit -f 1; exec "$NODE" "$MAIN" check --help > '${root}/help.txt'`)).toEqual({
+    code: 74,
+    stdout: "",
+    stderr: "error: cannot write the output (EFBIG)\n",
+  });
 });
 
 test("a closed stdout: exit code 74 and no stack trace", async () => {
@@ -126,4 +136,14 @@ test("a deleted working directory: exit code 2", async () => {
     stdout: "",
     stderr: "error: cannot read .: no such file or folder\n",
   });
+});
+
+test("resolve --write on a full disk leaves no file, and succeeds once there is space", async () => {
+  const { root } = setUp("kind: ConfigMap\ndata: {a: old}\n", "data:\n  a: new # @kubectl-edit=Update\n");
+  const inputs = "-f web.yaml --live live.json --field-manager ci --server-side";
+  const resolve = `cd '${root}' && "$NODE" "$MAIN" resolve ${inputs} --choose a=take-theirs --write`;
+  expect(await runInShell(`ulimit -f 0; ${resolve}`)).toMatchObject({ code: 74 });
+  expect(readdirSync(root).toSorted()).toEqual(["live.json", "web.yaml"]);
+  expect(await runInShell(resolve)).toMatchObject({ code: 0 });
+  expect(readdirSync(root)).toContain("ownership-patches");
 });

@@ -40,17 +40,12 @@ const check = "check -R -f repository --live live --field-manager ci";
 test("a finding is reported once for each overlay that has it", async () => {
   const { root } = folderWith(tree);
   const { stdout, stderr, code } = await cli(check, { cwd: root });
-  const told = stdout.split("\n").filter((line) => line.includes("error:"));
-  expect(told).toEqual([
-    expect.stringMatching(
-      /^repository.base.settings\.yaml:6:3: error: Apply will fail: "ops" sets word to \w \(repository\/dev\)\. This file also serves/,
+  expect(stdout.match(/✗ .*/g)).toEqual(
+    ["b", "c"].map((value) =>
+      expect.stringMatching(`✗ word +${value} → a +conflicts with "ops" +repository.base.settings.yaml:6`),
     ),
-    expect.stringMatching(
-      /^repository.base.settings\.yaml:6:3: error: Apply will fail: "ops" sets word to \w \(repository\/prod\)\. This file also serves/,
-    ),
-  ]);
-  expect(stdout.match(/theirs .*/g)).toEqual(["theirs  b", "theirs  c"]);
-  expect(stdout).toContain("Apply will fail for 2 of 3 objects: 2 errors");
+  );
+  expect(stdout).toContain("will fail: 2 conflicts.");
   expect(stderr).toBe("");
   expect(code).toBe(1);
 });
@@ -61,7 +56,7 @@ test("a base is checked as part of the chosen overlay only, and a named overlay 
     "repository/.field-ownership.yaml": 'paths: [{ path: "base/**", overlay: test }]\n',
   });
   const { stdout } = await cli(check.replace("repository", "repository/base"), { cwd: root });
-  expect(stdout).toBe("1 object in 2 files: 1 unchanged; no findings\n");
+  expect(stdout).toMatch(/^Nothing changes: 1 object in test/);
   expect((await cli(check.replace("repository", "repository/prod"), { cwd: root })).code).toBe(1);
 });
 
@@ -85,7 +80,7 @@ test.each(["-f apps -R", "-f apps/prod", "-f apps/prod/kustomization.yaml", "-f 
   async (flags) => {
     const { root } = folderWith({ ".git/config": "", ...layers, ...staging, ...liveProd });
     const { stdout, code } = await cli(`check ${flags} --live live --field-manager ci`, { cwd: root });
-    expect(stdout).toContain('error: Apply will fail: "ops" sets word to c (apps/prod)');
+    expect(stdout).toMatch(/✗ word +c → \w +conflicts with "ops"/);
     expect(code).toBe(1);
   },
 );
@@ -131,7 +126,7 @@ test.each([
 ])("a cycle of kustomizations is not checked: %j", async (files) => {
   const { root } = folderWith({ ...layers, ...files, "live/prod.yaml": live("prod", "a") });
   const { stdout, code } = await cli("check -f apps -R --strict --live live --field-manager ci", { cwd: root });
-  expect(stdout).toContain("not checked (kustomize refuses a kustomization that uses itself");
+  expect(stdout).toContain("ot checked: kustomize refuses a kustomization that uses itself");
   expect(code).toBe(1);
 });
 
@@ -148,5 +143,5 @@ test("a change to a base affects a live overlay that another one includes", asyn
   commit();
   write("apps/base/account.yaml", account.replace("web", "api"));
   const { stdout } = await cli("check -f apps -R --changed-since main --live live --field-manager ci", { cwd: root });
-  expect(stdout).toContain('error: Apply will fail: "ops" sets word to c (apps/prod)');
+  expect(stdout).toMatch(/✗ word +c → \w +conflicts with "ops"/);
 });

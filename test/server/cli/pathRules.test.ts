@@ -51,8 +51,8 @@ test.each([
 );
 
 test("a context named only by the repository is not contacted, and --context is suggested", async () => {
-  const { code, stderr, asked } = await check("repo", "-f prod/deep/web.yaml -f web.yaml");
-  expect(stderr).toContain("not checked: Deployment shop/web; belongs to prod; add --context prod\n");
+  const { code, stdout, asked } = await check("repo", "-f prod/deep/web.yaml -f web.yaml");
+  expect(stdout).toMatch(/^\? Deployment .*web.*: not checked: belongs to prod; add --context prod\n/m);
   expect(asked).toEqual(["test: web", "test: shop"]);
   expect(code).toBe(3);
 });

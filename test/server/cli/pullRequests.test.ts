@@ -31,7 +31,7 @@ test("diff shows the change and who loses the field", async () => {
   const { code, stdout, stderr } = await runOn(conflict, "diff --force-conflicts");
   expect(stdout).toMatch(/^--- ConfigMap a \(live\)\n\+\+\+ ConfigMap a \(after apply\)\n/);
   expect(stdout).toContain("\n-  word: old  # taken from ops\n+  word: new\n");
-  expect([code, stderr]).toEqual([1, expect.stringContaining("1 to update")]);
+  expect([code, stderr]).toEqual([1, expect.stringContaining("will overwrite 1 value")]);
 });
 
 test.each([
@@ -59,7 +59,7 @@ describe.each(["text", "json", "markdown", "github", "gitlab", "sarif"])("-o %s"
     };
     const { stdout, stderr } = await runOn(files, `diff -o ${format}`);
     expect(stdout + stderr).not.toMatch(/planted|cGxhbnRlZ/);
-    expect(format === "text" ? stderr : stdout).toMatch(/sets word.*no live object/s);
+    expect(format === "text" ? stderr : stdout).toMatch(/(sets|✗) word.*(no live object|not in the dump)/s);
   });
 });
 
@@ -199,7 +199,9 @@ test("save keeps absent objects and no Secret value, and a damaged file is refus
   const saved = readFileSync(path.join(cwd, "saved.json"), "utf8");
   expect(saved).not.toMatch(/planted|cGxhbnRlZ/);
   const offline = await cli("check -f . --live saved.json --field-manager ci", { cwd });
-  expect(offline.stdout).toContain("1 of 3 objects: 1 error; 1 to create, 1 not checked (Secret values are not saved)");
+  expect(offline.stdout).toMatch(
+    /✗ word .*\+ ConfigMap b: to create\n\? Secret c: not checked: Secret values are not saved/s,
+  );
   write("saved.json", saved.slice(0, -20));
   expect(await cli("check -f a.yaml --live saved.json", { cwd })).toMatchObject({
     code: 2,

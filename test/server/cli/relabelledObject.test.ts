@@ -51,16 +51,16 @@ async function run(command: string, hasUninstalledRelease = false): Promise<stri
 
 test("it fails the install of a release that is not installed", async () => {
   const output = await run("check", true);
-  expect(output).toMatch(/error: .*release web is not installed .*\[release-ownership\]/);
+  expect(output).toMatch(/✗ .*release web is not installed \(invalid ownership metadata\)/);
   expect(output).not.toContain("with --read-release");
 });
 
 test("it is not checked while the release is unknown", async () => {
-  expect(await run("check")).toContain("1 not checked (it lacks Helm's label");
+  expect(await run("check")).toContain("not checked: it lacks Helm's label");
 });
 
 test("it is upgraded if the last release has it", async () => {
-  expect(await run("check --released released.yaml")).toContain("1 to update");
+  expect(await run("check --released released.yaml")).toMatch(/^The upgrade .* will undo 1 change/m);
 });
 
 test("no choice edits the label, which Helm sets regardless", async () => {

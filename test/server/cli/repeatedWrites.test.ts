@@ -1,5 +1,7 @@
 /** A cure for one write says that it does not last if a pipeline may repeat that write. */
+
 import { expect, test } from "vitest";
+import { allClear } from "../../support/allClear.ts";
 import { setUp } from "../../support/resolve.ts";
 
 const deployment = (image: string, owner = ""): string => `kind: Deployment
@@ -26,16 +28,16 @@ test.each([
 
 test("the command that the advice on a released image names ends the rollback", async () => {
   const { run } = setUpRelease("kubectl-set");
-  const { stdout } = await run("check --force-conflicts");
+  const { stdout } = await run("check --force-conflicts --verbose");
   const [, command = ""] = /before each apply, with kubectl ownership (fix .* --write)/.exec(stdout) ?? [];
   expect(command).toBe("fix --keep-live image --write");
   expect((await run(command)).code).toBe(0);
-  expect((await run("check --force-conflicts")).stdout).toContain("no findings");
+  expect((await run("check --force-conflicts")).stdout).toMatch(allClear);
 });
 
 test("a hotfix of a versioned image gets no advice for pipelines", async () => {
   const { run } = setUp(deployment("shop/web:1.4"), deployment("shop/web:1.4-hotfix", " # @kubectl-set=Update"));
-  const { stdout } = await run("check --force-conflicts");
+  const { stdout } = await run("check --force-conflicts --verbose");
   expect((await run("resolve")).stdout).not.toContain("comes up again");
   expect(stdout).toContain("copy it into the file");
   expect(stdout).not.toContain("pipeline");

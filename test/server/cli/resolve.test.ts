@@ -128,7 +128,7 @@ describe("on a terminal", () => {
 describe("check", () => {
   test("ends with the command that resolves the conflicts, and writes no file", async () => {
     const { run, root } = setUp(manifest, live);
-    expect((await run("check")).stdout.split("\n\n").at(-1)).toBe(`Apply will fail: 2 errors
+    expect((await run("check")).stdout.split("\n\n").at(-1)).toBe(`The apply to shop (as saved) will fail: 2 conflicts.
 To choose: kubectl ownership resolve -f web.yaml --live live.json --field-manager ci --server-side
 `);
     expect(readdirSync(root).toSorted()).toEqual(["live.json", "web.yaml"]);
@@ -153,7 +153,7 @@ To choose: kubectl ownership resolve -f web.yaml --live live.json --field-manage
       `data:\n${Array.from({ length: 26 }, (_, index) => `  k${index}: ${suffix}\n`).join("")}`;
     const { run, runJson } = setUp(`kind: ConfigMap\n${printData("a")}`, printData("b # @tuner"));
     expect(await runJson("check")).toMatchObject({ resolutionsOmitted: true });
-    expect((await run("check")).stdout).toContain("26 errors\nTo choose: ");
+    expect((await run("check")).stdout).toContain("26 conflicts.\nTo choose: ");
     expect(
       (await runJson("resolve")).fields.map(({ resolutions }: { resolutions: unknown[] }) => resolutions.length),
     ).toEqual(Array(26).fill(3));

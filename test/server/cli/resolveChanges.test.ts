@@ -1,8 +1,10 @@
 /** `resolve` asks once for what belongs together, and covers changes whose fields have no owner or a copying one. */
+
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
+import { allClear } from "../../support/allClear.ts";
 import { cli } from "../../support/cli.ts";
 import { answering, live, manifest, printLive, printOpenDefinition, setUp } from "../../support/resolve.ts";
 
@@ -238,7 +240,7 @@ describe("a program that applied a copy of the whole object", () => {
     object.metadata.managedFields = ["argocd-controller", "kube-green"].map((manager) => ({ ...entry, manager }));
     writeFileSync(path.join(root, "live.json"), JSON.stringify(object));
     const { stdout } = await cli("check -f web.yaml --live live.json --field-manager argocd-controller", { cwd: root });
-    expect(stdout).toContain("no findings");
+    expect(stdout).toMatch(allClear);
   });
 
   test("may have fields of its own, which were never in the file", async () => {

@@ -36,8 +36,8 @@ test("a default that nobody chose is replaced on recommendation", async () => {
 test("a single patch is printed without a second run", async () => {
   const chosen = await resolve(recreate, rolling(""), `${serverSide} --yes`);
   expect(chosen.stdout).toMatch(/1\. To let the next apply .*: kubectl patch .* -p '\[/);
-  expect((await resolve(recreate, rolling(""), serverSide, "check")).stdout).toMatch(
-    /help: .*`kubectl patch .* -p '\[/,
+  expect((await resolve(recreate, rolling(""), serverSide, "check --full-commands")).stdout).toMatch(
+    / kubectl patch .* -p '\[/,
   );
 });
 

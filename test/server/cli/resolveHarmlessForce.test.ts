@@ -84,7 +84,7 @@ describe("while another object of the apply has an open conflict", () => {
     const [finding] = (await runJson("check")).findings;
     expect(finding.advice).toContain("Don't force yet: that would also overwrite data.mode");
     expect(finding.advice).not.toContain("--force-conflicts");
-    expect((await run("check")).stdout).toMatch(/✗ mode +conflicts with "tuner"/);
+    expect((await run("check")).stdout).toMatch(/✗ mode .*conflicts with "tuner"/);
     const { code, stdout } = await run("resolve --yes");
     expect(stdout).toContain(step);
     expect(stdout).not.toContain("--force-conflicts");

@@ -68,8 +68,8 @@ test.each([
 const edited = { mine: task("encoder:2", "2000m"), theirs: task("encoder:1", "2") };
 
 test("check names the respelled value", async () => {
-  const { stdout } = await (await play({ ...edited, base: task("encoder:1", "2000m") })).run("check");
-  expect(stdout).toMatch(/theirs .*limits\.cpu: "2"\n +mine .*image: encoder:2\n/);
+  const { stdout } = await (await play({ ...edited, base: task("encoder:1", "2000m") })).run("check --verbose");
+  expect(stdout).toMatch(/- +cpu: "2" +theirs\n.*\+ image: encoder:2\n/s);
   expect(stdout).toContain('write cpu as "2", then apply once with --force-conflicts');
 });
 

@@ -38,7 +38,7 @@ test.each([
     `data:\n  token: e30K # @${manager}=Update\n`,
   );
   const { stdout } = await cli(`check -f web.yaml --live live.json ${flags}`, { cwd: root });
-  expect(stdout).toMatch(/warning: Apply will .*token.* \[takes-over\]/);
+  expect(stdout).toMatch(/! token .* overwrites kubectl/);
   expect(stdout).not.toMatch(/REPLACE_ME|e30K/);
 });
 

@@ -197,7 +197,9 @@ describe("a removed value that a controller has changed as a whole field", () =>
   conf: "${text}" # @web-operator=Update
 `;
     const { root } = setUp(configMap, printLastApplied(applied, "kubectl-client-side-apply=Update") + liveText);
-    const { stdout } = await cli("check -f web.yaml --live live.json --apply-with client-side", { cwd: root });
+    const { stdout } = await cli("check -f web.yaml --live live.json --apply-with client-side --full-commands", {
+      cwd: root,
+    });
     expect(stdout.match(/(?<=-p ')[^']+/g)).toEqual([patch]);
   });
 
@@ -231,8 +233,8 @@ describe("a port that the user has renumbered", () => {
     ["take-theirs", "port: 80, targetPort: 104"],
   ])("with a hotfix in it is resolved by %s", async (intent, item) => {
     const { root, read } = setUp(printService(90), printLiveService(104));
-    expect((await cli(`check ${inputs}`, { cwd: root })).stdout).toContain(
-      "help: To keep both changes, copy the live targetPort into the new item\n",
+    expect((await cli(`check ${inputs} --verbose`, { cwd: root })).stdout).toContain(
+      " To keep both changes, copy the live targetPort into the new item\n",
     );
     const { code } = await cli(`resolve --write --choose ports[81/TCP]=${intent} ${inputs}`, { cwd: root });
     expect(code).toBe(0);
@@ -293,7 +295,7 @@ test("Merge carries an item that somebody has added into the renamed container",
         - name: TRACE # .@kubectl-set=Update @kubectl-set=Update
 `,
   );
-  expect((await run("check")).stdout).toMatch(/warning.*without what kubectl set wrote/);
+  expect((await run("check --verbose")).stdout).toMatch(/^ {2}! .*without what kubectl set wrote/ms);
   expect((await run("resolve --write --choose containers[web]=merge")).code).toBe(0);
   expect(read()).toMatch(/- name: web.*name: TRACE/s);
 });

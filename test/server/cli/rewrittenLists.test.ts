@@ -1,6 +1,8 @@
 /** A list that a controller took over by only normalizing it stays when the user removes it from the file. */
+
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
+import { allClear } from "../../support/allClear.ts";
 import { cli } from "../../support/cli.ts";
 import { repositoryWith } from "../../support/repository.ts";
 import { printLive, printOpenDefinition } from "../../support/resolve.ts";
@@ -19,12 +21,13 @@ async function check(committedSpec: object, liveSteps: readonly object[]): Promi
   });
   write("web.yaml", manifest);
   commit();
-  return (await cli("check -f web.yaml --live live.json --crds crd.yaml --server-side", { cwd: root })).stdout;
+  return (await cli("check -f web.yaml --live live.json --crds crd.yaml --server-side --verbose", { cwd: root }))
+    .stdout;
 }
 
 test("a list that a commit removed is reported, with the command that removes it", async () => {
   const stdout = await check({ size: 1, steps: [step] }, [{ ...step, resources: {} }]);
-  expect(stdout).toMatch(/warning: Apply won't delete steps.*only normalized it.*\[left-behind\]/);
+  expect(stdout).toMatch(/! steps.*\n.*Apply won't delete steps.*only normalized it.*\[left-behind\]/);
   expect(stdout).toContain('{"op":"remove","path":"/spec/steps"}');
 });
 
@@ -32,11 +35,11 @@ test.each([
   ["that the file never had", { size: 2 }, [step]],
   ["that the controller has filled", { size: 1, steps: [] }, [step]],
 ])("a list %s is the controller's", async (_, committedSpec, liveSteps) => {
-  expect(await check(committedSpec, liveSteps)).toContain("no findings");
+  expect(await check(committedSpec, liveSteps)).toMatch(allClear);
 });
 
 test("a removed list that the controller has changed is reported without a command", async () => {
   const stdout = await check({ size: 1, steps: [step] }, [{ ...step, image: "tools:2" }]);
-  expect(stdout).toMatch(/information: Apply won't delete steps.*Your prepare stays too \[keeps-field\]/);
+  expect(stdout).toMatch(/= steps.*\n.*Apply won't delete steps.*Your prepare stays too \[keeps-field\]/);
   expect(stdout).not.toContain("kubectl patch");
 });

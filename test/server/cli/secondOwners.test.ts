@@ -2,11 +2,13 @@
  * A second owner that only another object shows: an ExternalSecret and its Secret, two Helm releases, a release and its
  * HelmRelease.
  */
+
 import { expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
+import { allClear } from "../../support/allClear.ts";
 import { cli } from "../../support/cli.ts";
 import { liveCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -138,7 +140,7 @@ test("a Secret that may not be read is a gap, which --out-of-scope Secret accept
     client: { ...cluster, get },
   };
   expect((await cli("check -f file.yaml", world)).stdout).toContain("Secret portal, which could not be read");
-  expect((await cli("check -f file.yaml --out-of-scope Secret", world)).stdout).toContain("no findings");
+  expect((await cli("check -f file.yaml --out-of-scope Secret", world)).stdout).toMatch(allClear);
 });
 
 const secretManifest = {

@@ -32,7 +32,7 @@ test.each<[Json, string]>([
 ])("Argo CD refuses %j", async (newSpec, reason) => {
   const commit = { before, newSpec, files };
   const { code, stdout } = await run(commit, "check -R -f .");
-  expect(stdout).toContain(`error: Sync of shop will fail: ${reason}`);
+  expect(stdout).toContain(`✗ Sync of shop will fail: ${reason}`);
   expect([code, stdout.includes("Sync is blocked: shop")]).toEqual([1, true]);
   expect((await showInEditor(commit, "argo/app.yaml")).join()).toContain(`error: Sync of shop will fail: ${reason}`);
 });

@@ -1,9 +1,11 @@
 /** Files checked together are applied together: one may define what another needs, or overwrite what another sets. */
+
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { runCommandLine } from "../../../server/cli/run.ts";
 import type { Cluster } from "../../../server/io/cluster/ports.ts";
+import { allClear } from "../../support/allClear.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -55,10 +57,8 @@ test("a missing namespace is an error with the server's message", async () => {
     { "web.yaml": configMap("web", "gone") },
     "-f web.yaml --field-manager ci --verbose",
   );
-  expect(stdout).toContain(
-    "web.yaml:5:3: error: Apply will fail: context test has no namespace gone [namespace-missing]",
-  );
-  expect(stdout).toContain('kubectl will answer:\n  namespaces "gone" not found');
+  expect(stdout).toContain("✗ ConfigMap web: context test has no namespace gone [namespace-missing]\n    web.yaml:5\n");
+  expect(stdout).toContain('will answer:\n    namespaces "gone" not found');
   expect(code).toBe(1);
 });
 
@@ -71,12 +71,12 @@ test("an object that kubectl sends before its new Namespace is a warning", async
     "namespace-missing: Apply will fail the first time: kubectl sends this object before it creates namespace gone. Put the Namespace first, or apply twice";
   expect(await findings(tree)).toEqual([`a.yaml ${message}`, `b.yaml ${message}`]);
   expect(await findings(tree, "-R -f .")).toEqual([`b.yaml ${message}`]);
-  expect(await check(tree)).toMatchObject({ code: 0, stdout: expect.stringContaining("3 to create; 2 warnings") });
+  expect(await check(tree)).toMatchObject({ code: 0, stdout: expect.stringContaining("3 to create, 2 warnings") });
   expect(await findings(tree, "-f .", createFakeCluster().cluster)).toEqual([]);
   expect(
     await findings({ ...tree, "kustomization.yaml": "resources: [a.yaml, b.yaml]\n" }, "-f a.yaml -f b.yaml"),
   ).toEqual([]);
-  expect((await check(tree, "-f . --field-manager argocd-controller")).stdout).toContain("no findings");
+  expect((await check(tree, "-f . --field-manager argocd-controller")).stdout).toMatch(allClear);
 });
 
 test("a namespace defined in an earlier checked file is not missing", async () => {
@@ -178,11 +178,11 @@ describe("one object in two files", () => {
   test("is a warning at the second, with the location of the first", async () => {
     const { code, stdout } = await check(tree, "-f a.yaml -f b.yaml --field-manager ci");
     expect(stdout).toContain(
-      "b.yaml:11:3: warning: Apply will delete data.b: only the same object in a.yaml has it [same-object-twice]",
+      "! ConfigMap web: Apply will delete data.b: only the same object in a.yaml has it\n    b.yaml:11\n",
     );
-    expect(stdout).toContain("\na.yaml:1:1: note: the first one");
+    expect(stdout).toContain(" a.yaml:1: the first one");
     expect(stdout).toContain("If two writers share the object, give each its own field manager");
-    expect(stdout.match(/same-object-twice/g)).toHaveLength(1);
+    expect(stdout.match(/^! /gm)).toHaveLength(1);
     expect(code).toBe(0);
   });
 
@@ -190,10 +190,8 @@ describe("one object in two files", () => {
     const secret = (type: string): string =>
       `apiVersion: v1\nkind: Secret\nmetadata: {name: web, namespace: shop}\n${type}\n`;
     const { code, stdout } = await check({ "a.yaml": secret("type: shop/a"), "b.yaml": secret("type: shop/b") });
-    expect(stdout).toContain(
-      "error: Apply will fail: a.yaml creates this object first, and type can't change after that [same-object-twice]",
-    );
-    expect(stdout).toContain("Apply will fail for 1 of 2 objects");
+    expect(stdout).toContain("✗ Secret web: a.yaml creates this object first, and type can't change after that");
+    expect(stdout).toContain("will fail: 1 error.");
     expect(code).toBe(1);
     expect(await check({ "a.yaml": secret(""), "b.yaml": secret("type: Opaque") })).toMatchObject({ code: 0 });
   });
@@ -216,8 +214,8 @@ describe("one object in two files", () => {
   test("a third copy names the second, and both point to the first", async () => {
     const third = { ...tree, "c.yaml": configMap("web", "shop", "b: three") };
     const { stdout } = await check(third, "-f . --field-manager ci");
-    expect(stdout).toContain("c.yaml:4:3: warning: Apply will delete data.a: only the same object in b.yaml has it");
-    expect(stdout.match(/a.yaml:1:1: note: the first one/g)).toHaveLength(2);
+    expect(stdout).toContain("Apply will delete data.a: only the same object in b.yaml has it\n    c.yaml:4\n");
+    expect(stdout.match(/a.yaml:1: the first one/g)).toHaveLength(2);
   });
 
   test.each([

@@ -14,10 +14,10 @@ test.each([
   [
     "claim-templates-removed",
     1,
-    /\[immutable-field\].*help: Data loss: the pods will start without the PVCs files-till-N(?!.*kubectl delete)/s,
+    /can't change.* Data loss: the pods will start without the PVCs files-till-N(?!.*kubectl delete)/s,
   ],
-  ["roleref-empty-apigroup", 0, /1 unchanged; no findings/],
-  ["stored-version", 1, /error: .*storedVersions.*help: .*--subresource=status/s],
+  ["roleref-empty-apigroup", 0, /^Nothing changes: 1 object/],
+  ["stored-version", 1, /✗ .*storedVersions.*--subresource=status/s],
 ])("%s exits with %i", async (name, code, output) => {
   expect(await cli(check, { cwd: copyVerdictCase(name) })).toMatchObject({
     code,
@@ -58,7 +58,7 @@ test("a name with double underscores conflicts like any other", async () => {
   const run = await cli(`${check} --server-side --field-manager ci`, { cwd: copyVerdictCase("double-underscore-env") });
   expect(run).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/Logging__LogLevel__Default.*\[apply-conflict\]/),
+    stdout: expect.stringMatching(/Logging__LogLevel__Default.* conflicts with/),
   });
 });
 
@@ -85,5 +85,5 @@ test("text that the live object holds as it is, is no placeholder", async () => 
   replaceIn("manifest.yaml", "Warning");
   expect(await checkAsCi()).toMatchObject({ code: 0, stdout: expect.stringContaining("1 not checked") });
   replaceIn("live.yaml", "north");
-  expect(await checkAsCi()).toMatchObject({ code: 1, stdout: expect.stringContaining("[apply-conflict]") });
+  expect(await checkAsCi()).toMatchObject({ code: 1, stdout: expect.stringContaining("will fail: 1 conflict") });
 });

@@ -14,7 +14,7 @@ function verify(dryRun: Cluster["dryRun"], flags = "", files: Record<string, str
   const { cluster } = createFakeCluster();
   const get: Cluster["get"] = async (_target, { kind }) =>
     kind === "ConfigMap" ? { state: "absent", source } : { state: "denied", source, message: "forbidden" };
-  return cli(`check -f . --server-side --verify ${flags}`.trim(), {
+  return cli(`check -f . --server-side --verify --verbose ${flags}`.trim(), {
     cwd: folderWith(files).root,
     client: { ...cluster, get, dryRun },
   });

@@ -21,8 +21,6 @@ export interface RowText extends RowDiff {
 /** How much of a plan is printed. */
 export interface RowDetail {
   readonly isVerbose?: boolean | undefined;
-  /** Set for an output that names only the fields. */
-  readonly hidesValues?: boolean | undefined;
 }
 
 /** How many characters of values a row holds. */
@@ -55,9 +53,8 @@ function getRowSign(row: PlanRow): RowText["sign"] {
   return row.before === undefined ? "+" : "-";
 }
 
-export function describeValues(row: PlanRow, { isVerbose = false, hidesValues }: RowDetail = {}): RowText {
+export function describeValues(row: PlanRow, { isVerbose = false }: RowDetail = {}): RowText {
   const sign = getRowSign(row);
-  if (hidesValues) return { ...noDiff, sign, text: "" };
   if (row.summary !== undefined) return { ...noDiff, sign, text: row.summary };
   const tags = isVerbose || sign === "=" ? undefined : describeTags(row);
   if (tags !== undefined) return { ...noDiff, sign, ...tags };

@@ -4,6 +4,7 @@
  *
  * @module-tag kubectl
  */
+
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync, utimesSync } from "node:fs";
 import path from "node:path";
@@ -20,6 +21,7 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { findAuthorship } from "../../../../shared/ownership/prediction/history/authorship.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { allClear } from "../../../support/allClear.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 
@@ -599,7 +601,7 @@ describe("an annotation that Flux adds to an object without its entry", () => {
   test("is not called removed, since Flux would still own its labels", async () => {
     const stdout = await checkBeside(printLiveRole("pods", [handEdit]));
     expect(stdout).not.toContain("which was removed in the cluster");
-    expect(stdout).toMatch(/warning: .*kubectl edit/);
+    expect(stdout).toMatch(/^ *! .*kubectl edit/m);
   });
 
   test("has no finding if the object is as another manager created it", async () =>
@@ -717,7 +719,7 @@ test("a shallow clone's only commit makes no claim about an edit that nobody con
   const { stdout } = await cli("check -f role.yaml --live live --field-manager ci --server-side", {
     cwd: path.join(repository.root, "clone"),
   });
-  expect(stdout).toContain("1 to update; no findings");
+  expect(stdout).toContain("1 to update.");
 });
 
 test.each(["kubectl-edit", "OpenAPI-Generator"])(
@@ -738,7 +740,7 @@ test.each(["kubectl-edit", "OpenAPI-Generator"])(
     repository.save(roleFile("pods"));
     const before = await check();
     expect(before).not.toContain("information");
-    expect(before).toContain("1 unchanged");
+    expect(before).toMatch(/^Nothing changes: 1 object/);
     repository.commit(-minute, {});
     expect(await check()).toBe(before);
   },
@@ -758,7 +760,7 @@ test("a field that was left to a person is quiet, although the apply that left i
   const { stdout } = await cli("check -f role.yaml --live live --field-manager kubectl --server-side", {
     cwd: repository.root,
   });
-  expect(stdout).toContain("no findings");
+  expect(stdout).toMatch(allClear);
 });
 
 test.each([
@@ -777,7 +779,7 @@ test.each([
   repository.commit(-day, { "kustomization.yaml": "resources: [role.yaml]\n", "role.yaml": printWithTier("old") });
   repository.commit(minute, { "role.yaml": printWithTier("mine") });
   repository.commit(20 * minute, roleFile("pods"));
-  const { stdout } = await cli("check -k . --live live", { cwd: repository.root });
+  const { stdout } = await cli("check -k . --live live --verbose", { cwd: repository.root });
   expect(stdout.match(/(?<=\[)[a-z-]+(?=\]$)/gm) ?? []).toEqual(codes);
-  expect(stdout).toContain("1 unchanged");
+  expect(stdout).not.toMatch(/^ +[~+-] /m);
 });

@@ -132,7 +132,10 @@ describe.each([
       expect.objectContaining({ reason: expect.any(String), nextStep: expect.any(String) }),
     );
     const { code, stdout } = await cli("check -f other -R --live live --strict", { cwd: root });
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/^0 objects in 1 file: 1 not checked \(/)]);
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringMatching(/^\? .*ot checked: .*\n {4}\w.*\n\n.*: 1 not checked\.\n$/),
+    ]);
   });
 
   test("leaves the plan of another unit as it is", async () => {
@@ -143,7 +146,7 @@ describe.each([
   });
 });
 
-test("equal findings are printed once, with the other objects that have them", async () => {
+test("a finding of a base is printed for each overlay that has it", async () => {
   const staging = {
     "staging/kustomization.yaml": "resources: [../base]\nnamespace: staging\n",
     "live/a.json": live("a", "ops", "Update"),
@@ -152,9 +155,9 @@ test("equal findings are printed once, with the other objects that have them", a
   const { stdout } = await cli("check -f prod -f staging --live live", {
     cwd: folderWith({ ...tree, ...staging }).root,
   });
-  expect(stdout.match(/: error: /g)).toHaveLength(1);
-  expect(stdout).toContain("a.yaml:6:3: note: the same for ConfigMap staging/a of staging");
-  expect(stdout).toContain("Apply will fail for 2 of 8 objects: 2 errors; 1 to update, 1 unchanged, 4 not checked");
+  expect(stdout.match(/✗ .*conflicts with "ops" +\S*a\.yaml:6/g)).toHaveLength(2);
+  expect(stdout).toContain("ConfigMap staging/a\n");
+  expect(stdout).toContain("will fail: 2 conflicts.");
 });
 
 test("the editor migrates a chart as the command line does", async () => {

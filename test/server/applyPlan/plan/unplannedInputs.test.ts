@@ -28,8 +28,8 @@ test.each([
 ])("an exception while a unit is %s is that unit's gap", async (_, breakUnit) => {
   breakUnit();
   const { stdout, stderr } = await check("-f prod -f other.yaml", { "other.yaml": configMap });
-  expect(stderr).toContain("prod/kustomization.yaml:1; an unexpected error occurred (TypeError)");
-  expect(stdout).toContain("1 object in");
+  expect(stdout).toContain("prod: not checked: an unexpected error occurred (TypeError)");
+  expect(stdout).toContain("ConfigMap other");
   expect(stdout + stderr).not.toContain("planted-secret");
 });
 
@@ -47,16 +47,16 @@ test.each(["-k prod", "-f prod", "-f base/web.yaml", "--helm shop", "--helm shop
 );
 
 test.each(["-k empty", "-f empty"])("a kustomization without objects fails --strict with %s", async (flags) => {
-  const { code, stderr } = await check(`${flags} --strict`, {
+  const { code, stdout } = await check(`${flags} --strict`, {
     "empty/kustomization.yaml": "resources: [none.yaml]\n",
     "empty/none.yaml": "",
   });
-  expect(stderr).toContain("empty renders no objects");
+  expect(stdout).toContain("empty renders no objects");
   expect(code).toBe(1);
 });
 
 test("a named file that its deployer excludes is reported", async () => {
-  const { stderr } = await check("-f apps/skipped.yaml", {
+  const { stdout } = await check("-f apps/skipped.yaml", {
     "apps/skipped.yaml": configMap.replace("other", "skipped"),
     "apps/other.yaml": configMap,
     "app.yaml": `apiVersion: argoproj.io/v1alpha1
@@ -65,12 +65,12 @@ metadata: {name: apps}
 spec: {source: {path: apps, directory: {exclude: skipped.yaml}}}
 `,
   });
-  expect(stderr).toContain("apps/skipped.yaml:1; apps does not apply this file");
+  expect(stdout).toContain("apps/skipped.yaml:1: not compared: apps does not apply this file");
 });
 
 test("an overlay that cannot be rendered stays in the result when its base is named", async () => {
-  const { stderr } = await check("-f base/web.yaml", {
+  const { stdout } = await check("-f base/web.yaml", {
     "dev/kustomization.yaml": "namespace: dev\nresources: [../base, none.yaml]\n",
   });
-  expect(stderr).toMatch(/not checked: dev\/kustomization\.yaml.*none\.yaml/);
+  expect(stdout).toMatch(/\? dev.*: not checked: .*none\.yaml/);
 });

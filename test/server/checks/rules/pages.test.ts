@@ -63,11 +63,9 @@ test("the example of each rule about a whole unit prints the recorded report", a
       name,
       text,
     ]);
-    const { stdout } = await cli(line, {
-      cwd: folderWith({ ".git/HEAD": "", ...Object.fromEntries(files) }).root,
-      cluster: {},
-    });
-    expect(stdout, file).toContain(`[${code}]`);
+    const world = { cwd: folderWith({ ".git/HEAD": "", ...Object.fromEntries(files) }).root, cluster: {} };
+    const { stdout } = await cli(line, world);
+    expect((await cli(line.replace(" ", " --verbose "), world)).stdout, file).toContain(`[${code}]`);
     await expect.soft(`${setup}//- run ${line}\n${stdout}`, code).toMatchFileSnapshot(file);
   }
 });

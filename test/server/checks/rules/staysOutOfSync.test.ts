@@ -208,7 +208,7 @@ describe("a StatefulSet that the real Argo CD never called Synced", () => {
 
   test("is explained at its line", async () =>
     expect(await check(String)).toMatch(
-      /all\.yaml:21:3: warning: Application sts-ssa-vct will stay OutOfSync: the server adds apiVersion and kind/,
+      /^! .*: Application sts-ssa-vct will stay OutOfSync: the server adds apiVersion and kind.*\n.*all\.yaml:21\n/m,
     ));
 
   test("is quiet if the live Application calls it Synced", async () =>
@@ -275,12 +275,12 @@ describe("an Application that is OutOfSync now", () => {
     const { root } = folderWith(
       Object.fromEntries(Object.entries(files).map(([name, object]) => [name, JSON.stringify(object)])),
     );
-    return (await cli("check -f shop --live live.json", { cwd: root })).stdout;
+    return (await cli("check -f shop --live live.json --verbose", { cwd: root })).stdout;
   };
 
   test("because an admission webhook changes a value", async () => {
     expect(await check("argocd-controller")).toMatch(
-      /registry .* → .*so Application shop will stay OutOfSync. It came from admission.*; 1 warning\n/s,
+      /! registry .* → .*so Application shop will stay OutOfSync. It came from admission/s,
     );
   });
 

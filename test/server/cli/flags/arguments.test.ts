@@ -22,7 +22,7 @@ const defaults = {
   verify: false,
   strict: false,
   outOfScope: [],
-  output: "text",
+  output: "plan",
   color: "auto",
 };
 
@@ -68,7 +68,7 @@ describe("parseCommandLine", () => {
     expect(parse(line.split(" "))).toEqual({
       kind: "run",
       command: expect.objectContaining({ name: "check" }),
-      options: { ...defaults, ...options, resolveCommand, isFormatGiven: line.includes(" -o") },
+      options: { ...defaults, ...options, resolveCommand },
     });
   });
 

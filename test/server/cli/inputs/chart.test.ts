@@ -68,9 +68,8 @@ async function check(
 
 test("a finding is located at the value and names the template line; Secret values are not printed", async () => {
   const { code, said } = await check("--release store --live live.yaml --field-manager ci --verbose");
-  expect(said).toContain("shop/values.yaml:3:1: error: Apply will fail: the HPA sets replicas to 5 [apply-conflict]");
-  expect(said).toContain('> 3 | "replicas": 3');
-  expect(said).toContain("shop/templates/web.yaml:6:3: note: the template uses it here");
+  expect(said).toMatch(/✗ replicas +5 → 3 +conflicts with the HPA +shop.values.yaml:3\n/);
+  expect(said).toContain("shop/templates/web.yaml:6: the template uses it here");
   expect(said).not.toContain("hunter");
   expect(code).toBe(1);
 });
@@ -96,7 +95,7 @@ test("a chart that can't be rendered is an error", async () => {
 
 test("--helm takes the release from .field-ownership.yaml where no flag names it", async () => {
   const { code, said } = await check("--live live.yaml --field-manager ci");
-  expect(said).toContain("Apply will fail: the HPA sets replicas");
+  expect(said).toContain("conflicts with the HPA");
   expect(code).toBe(1);
 });
 
@@ -109,11 +108,11 @@ test("a chart applied by kubectl is treated as a release only if one is named", 
   };
   expect(await check("--live live.yaml", "--helm shop", files)).toEqual({
     code: 0,
-    said: expect.stringMatching(/no Helm release owns.*1 unchanged; no findings/s),
+    said: expect.stringMatching(/no Helm release owns.*Nothing changes: 1 object/s),
   });
   expect(await check("--live live.yaml --release shop", "--helm shop", files)).toEqual({
     code: 1,
-    said: expect.stringContaining("[release-ownership]"),
+    said: expect.stringContaining("invalid ownership metadata"),
   });
 });
 
@@ -129,6 +128,5 @@ test("values from stdin still count after a guessed release name is corrected", 
     files,
     '{"replicas": 7}',
   );
-  expect(said).toContain("<stdin>:1:2: error: Apply will fail: the HPA sets replicas to 5 [");
-  expect(said).toContain("  theirs  5\n  mine    7\n");
+  expect(said).toMatch(/✗ replicas +5 → 7 +conflicts with the HPA +<stdin>:1\n/);
 });

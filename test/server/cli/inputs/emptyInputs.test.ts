@@ -14,8 +14,8 @@ test.each([
   ["check -f comments.yaml --strict", 1],
   ["diff -f empty.yaml", 4],
 ])("%s reports that nothing is applied", async (line, exitCode) => {
-  const { code, stderr } = await cli(line, { cwd: folderWith(files).root, cluster: {} });
-  expect([code, stderr]).toEqual([exitCode, expect.stringContaining("it holds no objects")]);
+  const { code, stdout, stderr } = await cli(line, { cwd: folderWith(files).root, cluster: {} });
+  expect([code, stdout + stderr]).toEqual([exitCode, expect.stringContaining("it holds no objects")]);
 });
 
 test("an empty file beside a manifest is accepted, as by kubectl", async () => {

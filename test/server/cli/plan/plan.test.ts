@@ -65,8 +65,8 @@ describe("on a terminal", () => {
     `);
   });
 
-  test("-o text keeps the lines of findings", async () => {
-    expect((await onTerminal("check -o text")).stdout).toMatch(/^web\.yaml:\d+:3: error: .*\[apply-conflict\]$/m);
+  test("-o text is the plan", async () => {
+    expect(await onTerminal("check -o text")).toEqual(await onTerminal("check"));
   });
 
   test("only --verbose names the rule codes", async () => {
@@ -97,9 +97,9 @@ describe("on a terminal", () => {
     const { stdout } = await cli("check -o plan -f - --live live.json", { cwd: workspace.root, stdin });
     expect(stdout).toMatchInlineSnapshot(`
       "? ConfigMap other: not checked: there is no live object to compare with
+          Connect to its cluster, or save its live object
 
       Not known whether the apply to shop will succeed: 1 not checked.
-      Connect to its cluster, or save its live object.
       "
     `);
   });
@@ -157,6 +157,13 @@ describe("a change", () => {
           To keep it: undo this, annotate it with "kustomize.toolkit.fluxcd.io/prune:
           disabled", let Flux apply that, then remove it. Flux then no longer updates
           it
+          If that is meant, pass --fail-on error, or ignore removes-object in
+          .field-ownership.yaml
+      ! Apply will delete ConfigMap shop/old: it is no longer part of Kustomization
+        app
+          app/all.yaml:52
+          > 52 |   name: new
+               |   ^^^^
       - PersistentVolumeClaim data; ConfigMap old: to delete
       ± Job migrate: to delete and create again
       Deployment web · pods restart
@@ -178,15 +185,10 @@ describe("a change", () => {
 
       Compared with HEAD, not with a cluster: other managers' fields were not seen
       The apply to shop: 1 to create, 2 to update, 1 to replace, 2 to delete, 2
-      warnings. Data loss: PVC shop/data.
+      warnings.
+      Data loss: PVC shop/data.
       "
     `);
-  });
-
-  test("has its rows without values in the text report", async () => {
-    const text = await printChange(before, after, "-o text");
-    expect(text).toContain("Deployment shop/web · pods restart\n  ~ image\n  ~ env[LOG]\n  ~ args\n");
-    expect(text).not.toContain("debug");
   });
 
   test("has its rows in JSON", async () => {

@@ -45,41 +45,20 @@ function setUpConflicts(objectCount: number, keys: readonly string[], manager: s
 }
 
 describe("check", () => {
-  test("shows both values as lines, and the frame and the server's answer only with --verbose", async () => {
+  test("shows the server's answer only with --verbose", async () => {
     const { run } = setUp(manifest, live);
-    const { stdout } = await run("check");
-    expect(stdout).toMatch(
-      /^web\.yaml:\d+:\d+: error: Apply will fail: kubectl set changed image to 2 \[apply-conflict\]\n {2}Deployment \S+\n {2}theirs {2}app:2\n {2}mine {4}app:1\n {2}help: /m,
-    );
-    expect(stdout).not.toMatch(/will answer|\^\^\^|\(live /);
-    expect((await run("check --verbose")).stdout).toMatch(/sets replicas to 5.*\^\^\^.*kubectl will answer/s);
-  });
-
-  test("highlights the differing word in colour", async () => {
-    const { stdout } = await setUp(manifest, live).run("check --color always");
-    expect(stdout).toContain("theirs  app:\u001b[1m2\u001b[22m");
-  });
-
-  test("a few fields of one manager keep their locations, and share their help", async () => {
-    const stdout = await setUpConflicts(1, ["a", "b", "c"], "kubectl-edit")("check");
-    expect(stdout.match(/: error: /g)).toHaveLength(3);
-    expect(stdout.match(/help.*?:/g)).toEqual(["help for all 3:"]);
+    expect((await run("check")).stdout).not.toContain("will answer");
+    expect((await run("check --verbose")).stdout).toMatch(/will answer:\n +Apply failed with 2 conflicts/);
   });
 
   // Resolutions are tried only for the first count.
   test.each([5, 20])("%i objects that one old manager holds take at most 15 lines", async (count) => {
     const run = setUpConflicts(count, ["a", "b", "c"], "kubectl-client-side-apply");
     const stdout = await run("check");
-    expect(stdout).toContain(`  ConfigMap shop/map0, and ${count - 1} more objects\n  theirs  old\n  mine    new\n`);
-    expect(stdout.match(/more objects/g)).toHaveLength(1);
+    expect(stdout.match(/✗ \w +old → new/g)).toHaveLength(3);
+    expect(stdout).toContain(`, map${count - 1}\n`);
     expect(stdout.trimEnd().split("\n").length).toBeLessThanOrEqual(15);
-    expect((await run("check --verbose")).match(/: error: /g)).toHaveLength(3 * count);
-  });
-
-  test("the fields that a summary leaves out are named", async () => {
-    expect(await setUpConflicts(1, [..."abcdefg"], "kubectl-edit")("check")).toContain(
-      "  also data.f and data.g; --verbose shows each",
-    );
+    expect((await run("check --verbose")).match(/✗ /g)).toHaveLength(3 * count);
   });
 
   test("a warning about the whole apply is printed once", async () => {
@@ -96,9 +75,8 @@ describe("check", () => {
       ].join("\n---\n"),
     });
     const { stdout } = await cli("check -f all.yaml --live live.yaml --field-manager ci --server-side", { cwd: root });
-    expect(stdout.match(/To undo that edit, apply once with force/g)).toHaveLength(2);
-    expect(stdout.match(/Don't force yet/g)).toHaveLength(1);
-    expect(stdout).toContain("  theirs  (hidden, 3 bytes)\n");
+    expect(stdout.match(/Don't force/g)).toHaveLength(1);
+    expect(stdout).toContain("(hidden, 3 bytes)");
   });
 });
 
@@ -125,7 +103,7 @@ describe("a conflict of a packed chart", () => {
       "check --helm shop-1.0.0.tgz --release shop -n shop --values prod.yaml --live live --server-side --verbose",
       { cwd: root, variables: { PATH: pathWithHelm() } },
     );
-    expect(stdout).toMatch(/^prod\.yaml:1:1: error: Upgrade will fail.*\[apply-conflict\]/m);
+    expect(stdout).toMatch(/✗ a .* prod\.yaml\n.*\nThe upgrade .* will fail/s);
     expect(stdout).not.toContain("planted");
   });
 

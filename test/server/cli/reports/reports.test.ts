@@ -6,9 +6,10 @@ import type { ObjectFinding, PlanFinding } from "../../../../server/applyPlan/ty
 import type { Plan } from "../../../../server/applyPlan/types/plan.ts";
 import type { PlannedObject } from "../../../../server/applyPlan/types/plannedObject.ts";
 import type { PlanRun } from "../../../../server/cli/model.ts";
+import type { Layout } from "../../../../server/cli/plan/layout.ts";
+import { printPlan } from "../../../../server/cli/plan/planReport.ts";
 import { buildJsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { listStderrNotes } from "../../../../server/cli/reports/notes.ts";
-import { printTextReport } from "../../../../server/cli/reports/textReport.ts";
 import { createFilesUnit } from "../../../../server/desiredState/deployers/applyUnit.ts";
 import { declaredByUser, knownFromEvidence } from "../../../../shared/ownership/model/confidence.ts";
 import type { Applier, LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
@@ -123,78 +124,61 @@ function createRun({
   };
 }
 
-describe("textReport", () => {
-  test("prints location, severity, message, code, frame, notes and summary, but no hints", () => {
-    expect(printTextReport(createRun({ findings: [conflict, hint] }), { useColor: false })).toBe(
-      `a.yaml:2:8: error: held by kube-controller-manager [apply-conflict]
-  Deployment shop/web .spec.replicas
-  1 | # 😀
-> 2 | spec: {replicas: 2}
-    |        ^^^^^^^^
-  3 | apiVersion: apps/v1
-a.yaml:2:1: note: the anchor
+describe("the plan", () => {
+  const print = (run: PlanRun, layout: Partial<Layout> = {}): string =>
+    printPlan(run, "whole", undefined, { useColor: false, getFileName: run.getFileName, ...layout });
 
-Apply will fail: 1 error
-`,
-    );
+  test("prints a finding's message, place and excerpt, and the verdict, but no hints", () => {
+    expect(print(createRun({ findings: [conflict, hint] }))).toMatchInlineSnapshot(`
+      "✗ Deployment web: held by kube-controller-manager
+          a.yaml:2
+            1 | # 😀
+          > 2 | spec: {replicas: 2}
+              |        ^^^^^^^^
+            3 | apiVersion: apps/v1
+      i Deployment web: assumed to be applied server-side as team-cd (because it set 12 of this file's 13 fields in the cluster)
+
+      The apply to shop (as saved) will fail: 1 error.
+      "
+    `);
   });
 
-  test("prints the API server's multi-line message after an object's findings", () => {
-    const refused = {
-      ...report(decided, live),
-      range: { start: 7, end: 28 },
-      serverMessage: "Apply failed:\n- .a\n- .b\u001b",
-    };
-    const accepted = { ...fine, range: { start: 0, end: 6 } };
-    const lines = printTextReport(createRun({ findings: [conflict], objects: [accepted, refused] }), {
-      useColor: false,
-      isVerbose: true,
-    }).split("\n");
-    expect(lines.slice(7)).toEqual([
-      "",
-      "Deployment shop/web: kubectl will answer:",
-      "  Apply failed:",
-      "  - .a",
-      "  - .b\ufffd",
-      "",
-      "Apply will fail for 1 of 2 objects: 1 error; 1 unchanged",
-      "",
-    ]);
+  test("prints the API server's multi-line message of a refusal that no finding explains", () => {
+    const refused = { ...report(decided, live), serverMessage: "Apply failed:\n- .a\n- .b\u001b" };
+    const answer = "Deployment shop/web: the apply will answer:\n    Apply failed:\n    - .a\n    - .b\ufffd\n";
+    expect(print(createRun({ objects: [refused] }))).toContain(answer);
+    const explained = createRun({ findings: [conflict], objects: [refused] });
+    expect(print(explained)).not.toContain("will answer");
+    expect(print(explained, { isVerbose: true })).toContain(answer);
   });
 
   test.each<[Partial<CheckedFile>, string]>([
-    [{ objects: [fine] }, "1 object in 1 file: 1 unchanged; no findings\n"],
-    [{ objects: [] }, "0 objects in 1 file: nothing was checked\n"],
-    [
-      { objects: [fine, open("the tool that applies this file is not known")] },
-      "2 objects in 1 file: 1 unchanged, 1 not checked (the tool that applies this file is not known)\n",
-    ],
-    [
-      { findings: [hint], objects: [open("no context"), open("no schema"), open("no schema")] },
-      "3 objects in 1 file: 3 not checked (no schema; 1 for other reasons)\n",
-    ],
-  ])("the summary line counts the objects by outcome: %#", (parts, sum) => {
-    expect(printTextReport(createRun(parts), { useColor: false })).toBe(sum);
+    [{ objects: [fine] }, "Nothing changes: 1 object in shop (as saved).\n"],
+    [{ objects: [] }, "Nothing was checked.\n"],
+  ])("a run without a change is one line: %#", (parts, sum) => {
+    expect(print(createRun(parts))).toBe(sum);
   });
 
-  test("--verbose lists the reasons that the summary line only counts", () => {
+  test("lists each reason for what was not checked once", () => {
     const run = createRun({ objects: [open("no context"), open("no schema"), open("no schema")] });
-    expect(printTextReport(run, { useColor: false, isVerbose: true })).toContain(
-      "1 not checked: no context\n2 not checked: no schema\n",
-    );
+    expect(print(run)).toMatchInlineSnapshot(`
+      "? Deployment web: not checked: no context
+      ? Deployment web, web: not checked: no schema
+
+      Not known whether the apply to shop (as saved) will succeed: 3 not checked.
+      "
+    `);
   });
 
   test("colours only when asked to", () => {
     const esc = "\u001b[";
-    expect(printTextReport(createRun({ findings: [conflict] }), { useColor: true })).toContain(
-      `${esc}1m${esc}31m^^^^^^^^`,
-    );
-    expect(printTextReport(createRun({ findings: [conflict] }), { useColor: false })).not.toContain(esc);
+    expect(print(createRun({ findings: [conflict] }), { useColor: true })).toContain(`${esc}31m^^^^^^^^`);
+    expect(print(createRun({ findings: [conflict] }))).not.toContain(esc);
   });
 
   test("no control character of a message or file name reaches the terminal", () => {
     const evil = createRun({ name: "a\u001b.yaml", findings: [{ ...conflict, detail: "live value \u001b[2J" }] });
-    expect(printTextReport(evil, { useColor: false })).not.toContain("\u001b");
+    expect(print(evil)).not.toContain("\u001b");
   });
 });
 

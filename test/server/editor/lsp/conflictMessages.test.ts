@@ -135,8 +135,10 @@ function writeSituation({
 
 test.each(Object.entries(situations))("%s", async (_name, situation) => {
   const { root, text, path } = writeSituation(situation);
-  const { stdout } = await cli("check -f web.yaml --live live -o text", { cwd: root });
-  expect(stdout).toContain(`: ${situation.message} [`);
+  const { stdout } = await cli("check -f web.yaml --live live -o json", { cwd: root });
+  expect(JSON.parse(stdout).findings).toContainEqual(
+    expect.objectContaining({ message: expect.stringContaining(`${situation.message}. `) }),
+  );
 
   const settings = { live: { files: ["live/**"] }, cluster: { connect: "off" } };
   const editor = await startWire({ connected: [], trusted: true, settings, folderUri: pathToFileURL(root).href });

@@ -109,7 +109,7 @@ describe("an ignore comment at the blamed line", () => {
     });
     expect(await checkAfter(argo, addLabel(""), againstBase)).toMatchObject({ code: 1 });
     const { code, stdout } = await checkAfter(argo, addLabel(ignore("immutable-field")), againstBase);
-    expect(stdout).not.toContain("[immutable-field]");
+    expect(stdout).not.toContain("✗");
     expect(code).toBe(0);
   });
 
@@ -119,7 +119,7 @@ describe("an ignore comment at the blamed line", () => {
       { "apps/files.yaml": ["path: files", `path: file ${ignore("build-fails")}`] },
       againstBase,
     );
-    expect(stdout).not.toContain("[build-fails]");
+    expect(stdout).not.toContain("✗");
     expect(stdout).toContain("not checked");
   });
 });
@@ -236,7 +236,7 @@ test("a deleted overlay of a base that stays is named, beside other edits", asyn
   const overlay = "prod/db/kustomization.yaml";
   const change: Change = { [overlay]: null, "cluster/shop.yaml": ["1h", "2h"] };
   const { stdout } = await checkAfter({ ...tree, [overlay]: "resources: [../../storage]\n" }, change, againstBase);
-  expect(stdout).toContain(`note: ${overlay} was deleted`);
+  expect(stdout).toContain(`${overlay.slice(1)} was deleted`);
 });
 
 test("the removal of an ApplicationSet's element is blamed at its line", async () => {
@@ -285,7 +285,7 @@ describe("a chart", () => {
 
   test("the only changed value is blamed, and no value is shown", async () => {
     const { stdout } = await checkAfter(tree, { "app.yaml": ["PersistentVolumeClaim", "Hunter2"] }, againstBase);
-    expect(stdout).toMatch(/app\.yaml:18:9: warning: Data loss/);
+    expect(stdout).toMatch(/Data loss.*\n +app\.yaml:18\n/);
     expect(stdout).not.toMatch(/hunter2|kind: Hunter2/);
   });
 
@@ -295,7 +295,7 @@ describe("a chart", () => {
     };
     const { stdout } = await checkAfter(tree, change, againstBase);
     expect(stdout).toMatch(/Data loss/);
-    expect(stdout).not.toMatch(/app\.yaml:1[78]:\d+: warning: Data loss/);
+    expect(stdout).not.toMatch(/Data loss.*\n +app\.yaml:1[78]\n/);
   });
 });
 
@@ -308,8 +308,8 @@ describe("one cause is one problem", () => {
         async (format) => (await checkAfter(argo, newNamespace, `${sinceBase} -o ${format}`)).stdout,
       ),
     );
-    expect(text.match(/^.*: warning: .*/gm)).toEqual([expect.stringMatching(headline)]);
-    expect(text).toMatch(/note: .*delete Deployment wiki\/wiki/);
+    expect(text.match(/^! .*/gm)).toEqual([expect.stringMatching(headline)]);
+    expect(text).toMatch(/:\d+: .*delete Deployment wiki\/wiki/);
     expect(github.match(/^::warning.*/gm)).toEqual([
       expect.stringMatching(/file=apps\/wiki\.yaml,line=16,.*Data loss/),
     ]);

@@ -173,7 +173,7 @@ describe("a changed file", () => {
         0,
         expect.stringContaining("apps/db/claim.yaml (deleted; loses PersistentVolumeClaim shop/orders)"),
       ]);
-      expect(stdout).not.toMatch(/No changes|nothing deployed|empty plan|no findings/);
+      expect(stdout).not.toMatch(/No changes|nothing deployed|empty plan|^The .* will succeed|Nothing changes/m);
     }
     expect([(await run("--strict")).code, (await run("--strict --out-of-scope unknown-applier")).code]).toEqual([1, 0]);
   });
@@ -703,17 +703,9 @@ describe("an overlay that others include", () => {
   const staging = { "staging/kustomization.yaml": "namespace: staging\nresources: [../prod]\n" };
 
   test.each<[string, Files, string]>([
-    ["another renames it", staging, "2 objects checked for this change: 2 to update"],
-    [
-      "another passes it on",
-      { ...staging, "all/kustomization.yaml": "resources: [../prod]\n" },
-      "2 objects checked for this change: 2 to update",
-    ],
-    [
-      "its includer is broken",
-      { "all/kustomization.yaml": "resources: [../prod, missing.yaml]\n" },
-      "1 object checked for this change: 1 to update",
-    ],
+    ["another renames it", staging, ": 2 to update"],
+    ["another passes it on", { ...staging, "all/kustomization.yaml": "resources: [../prod]\n" }, ": 2 to update"],
+    ["its includer is broken", { "all/kustomization.yaml": "resources: [../prod, missing.yaml]\n" }, ": 1 to update"],
   ])("counts each object once if %s", async (_, files, summary) =>
     expect((await prepare({ ...layers, ...files }, { "base/a.yaml": settings("b") }).run("-o text")).stdout).toContain(
       summary,

@@ -38,7 +38,7 @@ test("an empty value that Argo CD drops from an Application is no change", async
   const { edit, review } = open("phantom-diff");
   edit("apps/login.yaml", "0.1.0", "0.2.0");
   const { stdout } = await review();
-  expect(stdout).toContain("1 to update, 1 unchanged");
+  expect(stdout).toContain(": 1 to update");
   expect(stdout).not.toContain("skipCrds");
 });
 
@@ -126,7 +126,7 @@ test("a deletion by one of a template's edits names that template", async () => 
   write("chart/templates/all.yaml", printObjects(configMap("b", { of: "x{{ .Values.dns }}", level: "debug" })));
   const variables = { PATH: `${pathWithHelm()}${path.delimiter}${process.env.PATH}` };
   const { stdout } = await cli("check --helm chart --release shop --base HEAD", { cwd: root, variables });
-  expect(stdout).toMatch(/^chart.templates.all.yaml:1:1: warning: .*delete ConfigMap shop\/a/);
+  expect(stdout).toMatch(/^! .*delete ConfigMap shop\/a.*\n +chart.templates.all.yaml/m);
 });
 
 test.each([
@@ -178,7 +178,7 @@ test("an unknown value is no gap while its object stays the same", async () => {
   write("all/new.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: new, namespace: shop}\n");
   expect(await review("--strict")).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining("1 to create, 5 unchanged"),
+    stdout: expect.stringContaining(": 1 to create."),
   });
   edit("all/deployment.yaml", "{count}", "{other}");
   expect((await review("--strict")).code).toBe(1);
@@ -340,7 +340,7 @@ describe("a generator plugin", () => {
     const { edit, review } = open("ksops-blocks-whole-app");
     edit("web/token.enc.yaml", "AAAA", "BBBB");
     const { code, stdout } = await review("--strict");
-    expect([code, stdout]).toEqual([1, expect.stringContaining("1 not checked (encrypted with SOPS)")]);
+    expect([code, stdout]).toEqual([1, expect.stringContaining("not checked: encrypted with SOPS")]);
   });
 
   test("deletes the Secret that it no longer lists", async () => {

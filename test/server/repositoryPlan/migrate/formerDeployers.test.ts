@@ -1,10 +1,12 @@
 /** Former deployers and edits by hand on the command line, against saved objects. */
+
 import { cpSync, existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { droppedFields, listFieldsSaidToStay } from "../../../cluster/handOvers/play.ts";
 import { readRecordedHandOvers } from "../../../controllers/handOvers/recorded.ts";
+import { allClear } from "../../../support/allClear.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { printCommandsFor } from "../../../support/shell.ts";
@@ -224,7 +226,7 @@ describe("migrate --retire", () => {
     const { run, root } = open(entries, {
       ".field-ownership.yaml": 'paths:\n- {path: "**", roles: {jenkins: controller}}\n',
     });
-    expect((await run("check")).stdout).toContain("no findings");
+    expect((await run("check")).stdout).toMatch(allClear);
     expect((await run("migrate --retire jenkins")).stdout).toMatch(/^Nothing to remove/);
     expect((await cli("blame -f flags.yaml --live live.json", { cwd: root })).stdout).toContain(
       '"jenkins" (Apply), a controller',

@@ -220,7 +220,7 @@ test("a unit that is pointed at another folder still has its deletions", async (
     "apps/base/web/kustomization.yaml": ["- pvc.yaml\n", ""],
     "apps/base/web/pvc.yaml": null,
   });
-  expect([code, changes]).toEqual([0, ["apps: delete PersistentVolumeClaim data"]]);
+  expect([code, changes]).toEqual([1, ["apps: delete PersistentVolumeClaim data"]]);
 });
 
 test("the folder that a mistyped path meant is not taken for one that kubectl applies", async () => {

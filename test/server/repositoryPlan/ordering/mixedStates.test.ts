@@ -13,13 +13,13 @@ describe("a claim that moves into a component which the same commit adds to the 
 
   test("may be pruned", async () => {
     const { code, changes, findings, run: runAgain } = await run();
-    expect([code, changes]).toEqual([0, ["apps: replace PersistentVolumeClaim data (uncertain)"]]);
+    expect([code, changes]).toEqual([1, ["apps: replace PersistentVolumeClaim data (uncertain)"]]);
     expect(findings).toEqual([
       expect.stringMatching(
         /^warning removes-object: Data loss: Apply of apps may delete PersistentVolumeClaim shop\/data: .*Use two commits/,
       ),
     ]);
-    expect((await runAgain("check --fail-on data-loss")).code).toBe(1);
+    expect((await runAgain("check --fail-on error")).code).toBe(0);
   });
 
   test("is not protected by a dependsOn that comes with the same commit", async () => {

@@ -3,6 +3,7 @@
  *
  * @module-tag slow
  */
+
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -11,6 +12,7 @@ import type { Cluster } from "../../../../server/io/cluster/ports.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import { listReferences, listRequestedNames } from "../../../../shared/ownership/refusals/references.ts";
+import { allClear } from "../../../support/allClear.ts";
 import { cli } from "../../../support/cli.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { folderWith } from "../../../support/folder.ts";
@@ -461,7 +463,7 @@ describe("with a cluster that lacks the target", () => {
     const { root } = folderWith({ "web.yaml": printObjects(secretUser) });
     expect(await cli("check -f web.yaml --strict", { cwd: root, client: { ...cluster, get } })).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining("no findings"),
+      stdout: expect.stringMatching(allClear),
     });
   });
 

@@ -107,7 +107,7 @@ test("a run with more files than stay parsed analyzes each at its first parse", 
     `apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: ${name}, namespace: shop}\n`;
   const { root } = folderWith({ ...overlayFiles, ...createFiles(count, printAccount) });
   const parseDocument = vi.spyOn(parsing, "parseDocument");
-  expect((await cli("check -f app --live live", { cwd: root })).stdout).toContain(`${count} objects`);
+  expect((await cli("check -f app --live live", { cwd: root })).stdout).toContain(`${count} not checked`);
   expect(parseDocument.mock.calls.filter(([text]) => text.includes("name: item7,"))).toHaveLength(1);
 });
 
@@ -174,7 +174,7 @@ test("base and head share the runs of Helm that discover the units of an unchang
 test("the globs of saved objects are not parsed again for each file", async () => {
   const { root } = folderWith({ ...overlayFiles, ...createFiles(50, (name) => configMap(name)) });
   const parseGlob = vi.spyOn(globs, "parseGlob");
-  expect((await cli("check -f app --live live", { cwd: root })).stdout).toContain("50 objects");
+  expect((await cli("check -f app --live live", { cwd: root })).stdout).toContain("50 not checked");
   expect(parseGlob.mock.calls.length).toBeLessThan(25);
 });
 

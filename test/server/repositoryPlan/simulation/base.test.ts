@@ -222,7 +222,7 @@ describe("Flux", () => {
     );
     expect([code, stdout]).toEqual([
       0,
-      expect.stringContaining("not checked (shop could not be rendered on the base branch"),
+      expect.stringContaining("not checked: shop could not be rendered on the base branch"),
     ]);
   });
 
@@ -332,7 +332,7 @@ test.each(["plan", "text", "json", "markdown", "github", "gitlab", "sarif"])(
     const { stdout, stderr } = await runAfter(secrets("before"), secrets("after"), `check -f app -o ${format}`);
     expect(stdout).toContain("other managers' fields were not seen");
     expect(stdout + stderr).not.toMatch(/planted|cGxhbnRlZ/);
-    if (format === "text") expect(stdout).toContain("1 to update, 1 unchanged");
+    if (format === "text") expect(stdout).toContain(": 1 to update.");
   },
 );
 

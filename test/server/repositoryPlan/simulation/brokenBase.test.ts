@@ -93,8 +93,8 @@ describe.each([
   test("the last commit that built names the lost claim", async () => {
     const repository = createHistory({ ...deployer, ...built }, broken, { "README.md": "Hello" }, mendedWithoutClaim);
     expect(await plan(repository)).toEqual([lostClaim]);
-    const { code, stderr } = await run(repository, "-R -f . --fail-on data-loss");
-    expect([code, stderr]).toEqual([
+    const { code, stdout } = await run(repository, "-R -f .");
+    expect([code, stdout]).toEqual([
       1,
       expect.stringContaining(`compared with ${repository.git("rev-parse", "HEAD~2").slice(0, 7)}`),
     ]);
@@ -140,7 +140,7 @@ describe("the search for the last commit that built", () => {
     const clone = folderWith();
     createHistory(tree, broken, {}).git("clone", "--quiet", "--depth=1", "--no-local", ".", clone.root);
     edit(clone, mendedWithoutClaim);
-    expect((await run(clone, "-R -f .")).stderr).toMatch(/deletions were not checked.*shallow clone.*fetch-depth: 0/);
+    expect((await run(clone, "-R -f .")).stdout).toMatch(/deletions were not checked.*shallow clone.*fetch-depth: 0/s);
   });
 
   test("serves an overlay", async () => {
@@ -248,7 +248,7 @@ describe("a parent", () => {
       ...list("web"),
     });
     const { stdout } = await run(createHistory({ ...tree, ...(selector("a") as object) }, selector("b")), "-R -f .");
-    expect(stdout).toMatch(/kubectl delete .* against its cluster/);
+    expect(stdout).toMatch(/in its cluster:\n +kubectl delete /);
     expect(stdout).not.toContain("--context");
   });
 
