@@ -83,7 +83,13 @@ describe("parseCommandLine", () => {
   });
 
   test("migrate takes the flags of check, plus --undo", () => {
-    const options = { ...defaults, outOfScope: undefined, fieldManager: "ci", undoScriptPath: "undo.sh" };
+    const options = {
+      ...defaults,
+      output: "text",
+      outOfScope: undefined,
+      fieldManager: "ci",
+      undoScriptPath: "undo.sh",
+    };
     expect(parse("migrate -f a.yaml --field-manager=ci --undo undo.sh".split(" "))).toEqual({
       kind: "run",
       command: expect.objectContaining({ name: "migrate" }),

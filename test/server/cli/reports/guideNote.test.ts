@@ -14,8 +14,7 @@ const staying = "data:\n  a: x # @kubectl\n  b: z # @kubectl @tuner\n";
 test("a terminal is told where to find the guide that a finding names", async () =>
   expect(await readNotes(staying, true)).toContain("note: the manual is in /opt/ownership/docs\n"));
 
-test("a log gets no path of this machine", async () =>
-  expect(await readNotes(staying, false)).toContain("the manual is in"));
+test("a log gets the same note", async () => expect(await readNotes(staying, false)).toContain("the manual is in"));
 
 test("there is no note without a guide", async () =>
   expect(await readNotes("data:\n  a: x # @kubectl\n", true)).not.toContain("the manual is in"));
