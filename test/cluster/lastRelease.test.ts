@@ -65,7 +65,7 @@ test.each([
   }
   release.write(".field-ownership.yaml", 'paths:\n- {path: "**", severities: {drops-values: warning}}\n');
   const { stdout } = await release.run(`check -- ${upgrade} ${installedWith}`);
-  expect(stdout).toMatch(/warning: .*drop the stored value level: you removed it/);
+  expect(stdout).toMatch(/! .*drop the stored value level: you removed it/);
 });
 
 test.each([
@@ -84,7 +84,7 @@ test.each([
   release.write("prod.yaml", "team: books\n");
   await release.shell(`${before} && ${upgrade} -f prod.yaml --set level=${level} && ${after}`);
   const { stdout } = await release.run(`check -- ${upgrade} -f prod.yaml`);
-  expect(stdout).toMatch(/warning: .*drop the stored value level:/);
+  expect(stdout).toMatch(/! .*drop the stored value level:/);
 });
 
 test("the editor renders the commits again when the release's configuration changes", async () => {
@@ -126,6 +126,6 @@ test.each([
   await release.shell(change);
   expect(await release.run(`check --strict -- ${upgrade} -f prod.yaml`)).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(new RegExp(`not checked: .*${reason}`)),
+    stdout: expect.stringMatching(new RegExp(`ot checked: .*${reason}`)),
   });
 });

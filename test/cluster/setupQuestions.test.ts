@@ -184,7 +184,7 @@ describe("a chart's only release", () => {
     for (const inputs of ["-R -f .", "--helm asked-wiki"]) {
       const { stdout } = await check(inputs);
       expect(stdout).toContain("values that are set at deploy time");
-      expect(stdout).not.toMatch(/to update|no findings|replicas|drop the stored/);
+      expect(stdout).not.toMatch(/to update|will succeed:.* to |Nothing changes|replicas|drop the stored/);
     }
   });
 });
@@ -244,7 +244,7 @@ test("naming a running release in the config does not make its hooks new", async
     "paths:\n- {path: asked-hook/**, release: hooked, namespace: asked-hook}\n",
   );
   const { stdout } = await check("-R -f . --changed-since HEAD");
-  expect(stdout).toContain("1 unchanged, 1 hook to run");
+  expect(stdout).toContain("~ 1 hook to run");
 });
 
 describe("a values file that no readable command names", () => {

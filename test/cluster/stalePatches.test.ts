@@ -138,7 +138,7 @@ describe("a new first item", () => {
   test("fails the upgrade if the patch needs a position, until the fix repairs it", { timeout }, async () => {
     const release = await installPatched(printRole("configmaps"), grantDeletion, "rules");
     await release.pack({ "all.yaml": printRole("secrets", "configmaps") });
-    expect((await release.check()).stdout).toMatch(/patches.yaml:3:3: error: .* has moved from position 0 to 1/);
+    expect((await release.check()).stdout).toMatch(/✗ .* has moved from position 0 to 1.*\n.*patches.yaml:3\n/);
     await expect(release.upgrade(`${flags} --force-conflicts`)).rejects.toThrow("plugin");
     expect((await release.openInEditor("prod.yaml")).findings).toMatchObject([
       { code: "build-fails", related: [{ uri: expect.stringContaining(patchesFile) }] },
@@ -185,7 +185,7 @@ describe("a change that the patch hides", () => {
     const release = await installPatchedBefore(settingsFromValues, editLevel);
     // The editor's test release has the chart as a dependency.
     release.write("prod.yaml", "tls: true\nqueue: {tls: true}\n");
-    expect((await release.check()).stdout).toContain("what your values set there does not arrive [stale-patch]");
+    expect((await release.check()).stdout).toContain("what your values set there does not arrive");
     await release.fix("Drop the patch");
     await release.upgrade(`${flags} --force-conflicts`);
     expect(await release.shell("kubectl get configmap web -o jsonpath={.data}")).toContain("tls: true");
@@ -232,12 +232,12 @@ test("a patch says whose change it keeps, and is never chosen unasked", { timeou
 
 test("forgotten flags are answered with the flags", { timeout }, async () => {
   const { runOnChart, followSteps, shell } = await installPatched(printSettings("web"), editLevel, "app.yaml");
-  expect((await runOnChart("check --read-release")).stdout).toContain(
-    `are not applied [stale-patch]\n  help: Pass ${flags}`,
+  expect((await runOnChart("check --read-release")).stdout).toMatch(
+    new RegExp(`are not applied\n.* Pass ${flags}`, "s"),
   );
   // With another owner of the kept value, the upgrade also conflicts.
   await shell(`${editLevel.replace("debug", "trace")} && ${editLevel}`);
-  const report = (await runOnChart("check --read-release")).stdout;
+  const report = (await runOnChart("check --read-release --verbose")).stdout;
   expect(report).toContain(`A patch keeps the live value. Pass ${flags}`);
   const { code, stdout } = await runOnChart("resolve --read-release --yes");
   expect(code).toBe(0);
@@ -280,6 +280,9 @@ describe("an unquoted date", () => {
     await release.pack({ "all.yaml": dated });
     expect((await release.check()).stdout).toContain("The post-renderer also changes data.date0 of ConfigMap web");
     await release.upgrade(flags);
-    expect(await release.check()).toMatchObject({ ...clean, stdout: expect.stringContaining("1 unchanged") });
+    expect(await release.check()).toMatchObject({
+      ...clean,
+      stdout: expect.stringContaining("Nothing changes: 1 object"),
+    });
   });
 });

@@ -50,8 +50,6 @@ export interface ApplyVerdict extends Summary {
   /** What the deployer leaves in the cluster after the failure, as a sentence. */
   readonly afterFailure: string | undefined;
   readonly loss: DataLoss | undefined;
-  /** Whether a finding counts for `--fail-on data-loss`. */
-  readonly hasDataLossFinding: boolean;
   /** Whether an object fails for certain, and the user has not ignored or downgraded the reason. */
   readonly hasUnwaivedFailure: boolean;
   /** The objects, gaps and changed files that were not checked. */
@@ -98,7 +96,6 @@ function judge({ plans, changedFiles, isComplete = true }: JudgedRun): ApplyVerd
     harms: countHarms(plans),
     afterFailure: findAfterFailure(plans),
     loss: findDataLoss(plans, findings),
-    hasDataLossFinding: findings.some(({ dataLoss }) => dataLoss === true),
     hasUnwaivedFailure: plans.some(({ objects }) =>
       objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived),
     ),

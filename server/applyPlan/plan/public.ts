@@ -2,6 +2,7 @@
 
 export { type ApplyVerdict, countDeletionGaps, countOtherErrors, getRunVerdict, getVerdict } from "./applyVerdict.ts";
 export {
+  type DataLoss,
   describeDataLoss,
   findDataLoss,
   findRestatedLosses,

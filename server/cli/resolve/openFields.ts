@@ -9,9 +9,9 @@ import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { composeResolutionTitle, describeCaveats, mentionNewCluster } from "../../applyPlan/queries/public.ts";
 import type { Resolution } from "../../applyPlan/types/public.ts";
 import { formatProse } from "../plan/layout.ts";
-import { maxListedFields } from "../reports/findingText.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type DisputedField, groupCoupledFields, hasChoice, nameChoice, namesField } from "./choices.ts";
+import { maxListedFields } from "./chosenFields.ts";
 import {
   describeDisputedField,
   describeEditByHand,

@@ -1,7 +1,7 @@
 /**
  * Decides whether a run of `resolve` has resolved its applies, and says so. The exit code, the closing sentence and the
  * JSON all come from this verdict. Invariant: a run is resolved only if no error remains, and no contested field is
- * open, left out or in an object that was not checked.
+ * open, left out or in an object that was not checked, and no data is lost unless the user has accepted that.
  */
 
 import { verdictsOfChanges } from "../../../shared/ownership/model/finding.ts";
@@ -19,6 +19,7 @@ import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../appl
 import type { PlanRun } from "../model.ts";
 import type { DisputedField } from "./choices.ts";
 import { listDryRuns } from "./dryRuns.ts";
+import { findRemainingLoss } from "./remainingLoss.ts";
 
 export interface Verdict {
   /** The number of errors that no resolution addresses. */
@@ -30,6 +31,8 @@ export interface Verdict {
   readonly notCheckedCount: number;
   /** Whether the applies are known to succeed. An open choice need not fail them: it may be a silent overwrite. */
   readonly succeeds: boolean;
+  /** Whether nothing is left to choose or to correct. The apply may still lose data. */
+  readonly isDecided: boolean;
   readonly isResolved: boolean;
 }
 
@@ -39,10 +42,11 @@ export interface LeftOutField {
 }
 
 export function judgeResult(
-  { plans, isComplete }: PlanRun,
+  run: PlanRun,
   openFields: readonly DisputedField[],
   areChoicesCompatible: boolean,
 ): Verdict {
+  const { plans, isComplete } = run;
   const otherErrorCount = listFindings(plans).filter(
     ({ severity, dispute }) => severity === "error" && dispute === undefined,
   ).length;
@@ -53,13 +57,15 @@ export function judgeResult(
   const deletionGapCount = countDeletionGaps(plans);
   const isAccepted =
     isComplete && areChoicesCompatible && otherErrorCount + refusedObjects.length === 0 && plans.every(isPlanAccepted);
+  const isDecided = isAccepted && doubtCount === deletionGapCount && openFields.length + leftOutFields.length === 0;
   return {
     otherErrorCount,
     refusedObjects,
     leftOutFields,
     notCheckedCount: counts.notChecked,
     succeeds: isAccepted && doubtCount === 0,
-    isResolved: isAccepted && doubtCount === deletionGapCount && openFields.length + leftOutFields.length === 0,
+    isDecided,
+    isResolved: isDecided && !(run.failsOnLoss && findRemainingLoss(run)),
   };
 }
 
@@ -94,13 +100,13 @@ function listLeftOutFields(plan: Plan): readonly LeftOutField[] {
 
 /** The closing sentence of a run without any contested field. */
 export function describeRunWithoutChoices({ plans }: PlanRun, verdict: Verdict): string {
-  const { otherErrorCount, refusedObjects, notCheckedCount, isResolved } = verdict;
+  const { otherErrorCount, refusedObjects, notCheckedCount, isDecided } = verdict;
   const warningCount = listFindings(plans).filter(({ severity }) => severity === "warning").length;
   const pointer =
     warningCount === 0
       ? ""
       : `, but the apply has ${formatCount(warningCount, "warning")}: see kubectl ownership check`;
-  if (isResolved) return `Nothing to resolve${describeCoverage(plans, verdict)}${pointer}`;
+  if (isDecided) return `Nothing to resolve${describeCoverage(plans, verdict)}${pointer}`;
   const { conflicts } = getVerdict(plans).extent;
   if (otherErrorCount > 0 && conflicts > 0)
     return `The apply has ${formatCount(conflicts, "conflict")} that no edit ends: see kubectl ownership check`;
@@ -125,7 +131,7 @@ export function describeApplyAfterSteps({ plans }: PlanRun, verdict: Verdict): s
   if (refusedNames.length > 0) return `The apply will still fail: the cluster refuses ${formatList(refusedNames)}`;
   if (verdict.succeeds) return `The apply will then succeed${coverage}`;
   const doubt = `Whether the apply then succeeds is not known${coverage}`;
-  if (verdict.isResolved || verdict.notCheckedCount === 0) return doubt;
+  if (verdict.isDecided || verdict.notCheckedCount === 0) return doubt;
   const reason = lacksOnlyRelease(plans, verdict)
     ? ", since Helm's last release was not read"
     : `. ${acceptGapsAdvice}`;

@@ -56,12 +56,12 @@ describe("the value of a Secret", () => {
 
   test.each(["postgres", "5432", "abc12"])("is shown elsewhere if it is as plain as %s", async (word) => {
     const output = await printReports([word, word], "  note: none\n", `  note: to ${word} # ${hand}\n`);
-    expect(output).toContain(`theirs  to ${word}`);
+    expect(output).toContain(`to ${word} → none`);
   });
 
   test("of the files is hidden on both sides", async () => {
     const output = await printReports([password, "other-Pw-1"], `  a: ${password}\n`, `  a: x${password} # ${hand}\n`);
-    expect(output).toContain("theirs  x(hidden, 15 bytes)");
+    expect(output).toContain("x(hidden, 15 bytes) → (hidden, 15 bytes)");
     expect(output).not.toContain("planted");
   });
 });
@@ -177,7 +177,7 @@ describe("--show-hidden", () => {
 
   test("shows what only its name hides", async () => {
     const output = await printShown("other-Pw-1", "theirs-4711");
-    expect(output).toContain("theirs  theirs-4711\n  mine    mine-4711");
+    expect(output).toContain("theirs-4711 → mine-4711");
     expect(output).not.toMatch(/\(hidden|•|other-Pw|Add --show-hidden/);
   });
 

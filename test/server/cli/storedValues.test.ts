@@ -3,11 +3,13 @@
  *
  * @module-tag slow
  */
+
 import { expect, test } from "vitest";
 import { runCommandLine } from "../../../server/cli/run.ts";
 import type { Cluster, ReleaseProblem, ReleaseQuery } from "../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
+import { allClear } from "../../support/allClear.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../support/helm.ts";
@@ -129,7 +131,7 @@ test.each([
 ])("a stored value conflicts: --read-release%s", async (flags) => {
   const { code, said, queries } = await check(`check --read-release${flags}`);
   expect(queries).toEqual([{ name: "shop", namespace: "shop", withValues: true }]);
-  expect(said).toMatch(/shop\/templates\/web\.yaml:6:3: error: .*\[apply-conflict\]/);
+  expect(said).toMatch(/✗ .*conflicts with .*shop\/templates\/web\.yaml:6\n/);
   expect(said).not.toContain("hunter2");
   expect(code).toBe(1);
 });
@@ -140,7 +142,7 @@ const refuseQuestion = (question: string) => Promise.reject(new Error(`asked: ${
 test("a values file with only {} leaves the stored values in force, and the null of helm get values shows that there are none", async () => {
   const line = "check --read-release=false --values empty.yaml";
   expect((await check(line)).said).toContain(unknownValues);
-  expect((await check(line, { files: { "empty.yaml": "null\n" } })).said).toContain("no findings");
+  expect((await check(line, { files: { "empty.yaml": "null\n" } })).said).toMatch(allClear);
 });
 
 test.each([
@@ -172,7 +174,7 @@ test("with --reset-values the stored values play no part", async () => {
 
 test("only --reuse-values keeps the defaults of the last chart", async () => {
   expect((await check("check --read-release --reuse-values", { stored: {} })).said).toContain("medium");
-  expect((await check("check --read-release --reset-then-reuse-values", { stored: {} })).said).toContain("no findings");
+  expect((await check("check --read-release --reset-then-reuse-values", { stored: {} })).said).toMatch(allClear);
 });
 
 test("a changed chart does not reveal a stored password", async () => {
@@ -206,13 +208,13 @@ test("a value that the stored ones lack is named", async () => {
 test.each(["", " --reuse-values"])("a default does not stand in for an unread value: check%s", async (flags) => {
   const { code, said, queries } = await check(`check --read-release=false${flags}`, { liveSize: "large" });
   expect(said).toContain(unknownValues);
-  expect(said).not.toMatch(/small|warning|error|no findings/);
+  expect(said).not.toMatch(/small|warning|error|^The .* will succeed|Nothing changes/m);
   expect({ code, queries }).toEqual({ code: 0, queries: [] });
 });
 
 test.each(["unreadable", "absent"] as const)("a record that is %s is a named gap", async (cause) => {
   const { code, said } = await check("check --strict --reset-values", { problem: { problem: "no record", cause } });
-  expect(said).toMatch(/not checked: .*no record.*--released FILE/);
+  expect(said).toMatch(/ot checked: .*no record\n.*--released FILE/);
   expect(code).toBe(1);
 });
 
@@ -225,7 +227,7 @@ test("without the permission, --read-release is not advised", async () => {
 test("accepting unread Secrets gives no all-clear for a hotfix that equals the chart's default", async () => {
   const { said } = await check("check --out-of-scope Secret", { problem: { problem: "forbidden", cause: "denied" } });
   expect(said).toContain("may conflict with a change to ConfigMap web");
-  expect(said).not.toContain("no findings");
+  expect(said).not.toMatch(allClear);
 });
 
 test("no default stands in if the cluster does not say whether the release exists", async () => {
