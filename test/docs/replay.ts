@@ -58,7 +58,8 @@ export async function expectRealOutput(guide: string, programs?: Programs): Prom
   await expect(page).toMatchFileSnapshot(getPageFile(guide));
 }
 
-const onTerminal = { isStdoutTerminal: true, isStdinTerminal: true, stderrTerminal: true, columns: 60 };
+/** Stderr is none, since its progress line is erased again. */
+const onTerminal = { isStdoutTerminal: true, isStdinTerminal: true, columns: 60 };
 
 /** What remains of an output without its colours and its wrapping. */
 function listWords(output: string): readonly string[] {

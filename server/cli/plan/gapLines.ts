@@ -74,9 +74,12 @@ function listOtherGaps(
         sign: "?",
         label: "checked",
       })),
-      ...plan.leftOut
-        .filter(({ broken }) => !broken)
-        .map((document) => ({ ...document, step: undefined, sign: "i", label: "compared" })),
+      ...listUncomparedDocuments(plan).map((document) => ({
+        ...document,
+        step: undefined,
+        sign: "i",
+        label: "compared",
+      })),
     ].map((gap) => ({ ...gap, subject: nameSubject(plan, gap) })),
   );
   return [...groupBy(gaps, ({ reason }) => reason)].map(([reason, group]) => {
@@ -84,6 +87,15 @@ function listOtherGaps(
     const subjects = formatList([...new Set(group.flatMap(({ subject }) => subject ?? []))], maxCount);
     return { sign, text: `${subjects === "" ? "Not" : `${subjects}: not`} ${label}: ${reason}`, step };
   });
+}
+
+function listUncomparedDocuments({ leftOut, objects }: Plan): readonly Pick<Gap, "reason" | "file" | "range">[] {
+  return [
+    ...leftOut.filter(({ broken }) => !broken),
+    ...objects.flatMap(({ unnamed, hook, action, file, range }) =>
+      unnamed === undefined || hook || action === "notChecked" ? [] : { reason: unnamed, file, range },
+    ),
+  ];
 }
 
 /** The objects have one reason. A role often lacks a permission by design. */

@@ -98,7 +98,8 @@ function nameOperation(plans: readonly Plan[]): string {
 }
 
 function describeUnchanged(plans: readonly Plan[], count: number, destination: string | undefined): string {
-  const release = plans.length === 1 ? plans[0]?.chart?.release : undefined;
+  const chart = plans.length === 1 ? plans[0]?.chart : undefined;
+  const release = chart && `${chart.release} (${chart.name} ${chart.version})`;
   const objects = formatCount(count, "object");
   return [objects, release && `of release ${release}`, destination && `in ${destination}`].filter(Boolean).join(" ");
 }

@@ -241,10 +241,10 @@ data:
   });
 
   test("are masked with dots in the code frame", async () => {
-    const stdin = manifest.replace("\ndata:", "\ndata:\n  first: YQ==").replace("  user:", "  us er:");
+    const stdin = manifest.replace("\ndata:", "\nimmutable: maybe\ndata:").replace(/\n {2}user/, "\n  first: 5$&");
     const { stdout } = await cli("check -f - --field-manager ci", { stdin, cluster: { state: "absent", source } });
     expect(stdout).toMatch(/> \d \| .*•/);
-    expect(stdout).not.toMatch(/c3Zj|aHVu|c3dv|YQ==|rotated/);
+    expect(stdout).not.toMatch(/c3Zj|aHVu|c3dv|rotated/);
   });
 
   test("are not printed for a Secret that does not parse", async () => {

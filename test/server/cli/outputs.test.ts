@@ -139,9 +139,9 @@ test("a deleted working directory: exit code 2", async () => {
 });
 
 test("resolve --write on a full disk leaves no file, and succeeds once there is space", async () => {
-  const { root } = setUp("kind: ConfigMap\ndata: {a: old}\n", "data:\n  a: new # @kubectl-edit=Update\n");
+  const { root } = setUp("kind: ConfigMap\ndata: {a: new}\n", "data:\n  a: old # @Terraform\n");
   const inputs = "-f web.yaml --live live.json --field-manager ci --server-side";
-  const resolve = `cd '${root}' && "$NODE" "$MAIN" resolve ${inputs} --choose a=take-theirs --write`;
+  const resolve = `cd '${root}' && "$NODE" "$MAIN" resolve ${inputs} --choose a=take-over --write`;
   expect(await runInShell(`ulimit -f 0; ${resolve}`)).toMatchObject({ code: 74 });
   expect(readdirSync(root).toSorted()).toEqual(["live.json", "web.yaml"]);
   expect(await runInShell(resolve)).toMatchObject({ code: 0 });

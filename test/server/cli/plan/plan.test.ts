@@ -96,7 +96,7 @@ describe("on a terminal", () => {
     const stdin = printObjects(configMap("other"));
     const { stdout } = await cli("check -o plan -f - --live live.json", { cwd: workspace.root, stdin });
     expect(stdout).toMatchInlineSnapshot(`
-      "? ConfigMap other: not checked: there is no live object to compare with
+      "? ConfigMap other: not checked: not in the dump live.json
           Connect to its cluster, or save its live object
 
       Not known whether the apply to shop will succeed: 1 not checked.
@@ -154,6 +154,7 @@ describe("a change", () => {
       "! Data loss: Apply will delete PersistentVolumeClaim shop/data (its data may go
         too): it is no longer part of Kustomization app
           app/all.yaml:55
+          A document was removed next to this line
           To keep it: undo this, annotate it with "kustomize.toolkit.fluxcd.io/prune:
           disabled", let Flux apply that, then remove it. Flux then no longer updates
           it
