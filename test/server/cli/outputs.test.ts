@@ -11,7 +11,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { runCommandLine } from "../../../server/cli/run.ts";
 import { folderWith } from "../../support/folder.ts";
-import { setUp } from "../../support/resolve.ts";
+import * as shop from "../../support/shop.ts";
 
 const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {x: "1"}\n';
 const main = path.resolve(import.meta.dirname, "../../../server/cli/main.ts");
@@ -139,9 +139,12 @@ test("a deleted working directory: exit code 2", async () => {
 });
 
 test("resolve --write on a full disk leaves no file, and succeeds once there is space", async () => {
-  const { root } = setUp("kind: ConfigMap\ndata: {a: new}\n", "data:\n  a: old # @Terraform\n");
-  const inputs = "-f web.yaml --live live.json --field-manager ci --server-side";
-  const resolve = `cd '${root}' && "$NODE" "$MAIN" resolve ${inputs} --choose a=take-over --write`;
+  const live = JSON.stringify(shop.liveObject("web"))
+    .replace("kube-controller-manager", "Terraform")
+    .replace('"subresource":"scale",', "");
+  const { root } = folderWith({ "web.yaml": shop.manifest, "live.json": live });
+  const inputs = "-f web.yaml --live live.json --field-manager team-cd --server-side";
+  const resolve = `cd '${root}' && "$NODE" "$MAIN" resolve ${inputs} --choose replicas=take-over --write`;
   expect(await runInShell(`ulimit -f 0; ${resolve}`)).toMatchObject({ code: 74 });
   expect(readdirSync(root).toSorted()).toEqual(["live.json", "web.yaml"]);
   expect(await runInShell(resolve)).toMatchObject({ code: 0 });
