@@ -2,7 +2,7 @@
  * Finds cascading deletions: deleting a deployer's object can delete everything that it deployed, including further
  * deployer objects.
  */
-import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -18,8 +18,10 @@ import {
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
+import type { DeletionDoubt } from "../types/deletions.ts";
+import { toOutline } from "./deletionTable.ts";
 import type { RemovedObject } from "./removalFindings.ts";
-import { describeUnreadRemovals, type UnreadRemoval } from "./unreadRemovals.ts";
+import { describeUnreadRemovals, doubtUnreadRemoval, type UnreadRemoval } from "./unreadRemovals.ts";
 
 export interface CascadedRemovals {
   /** The objects deleted by cascade. Each has the source location of the removal that causes it. */
@@ -29,12 +31,25 @@ export interface CascadedRemovals {
    * objects.
    */
   readonly keysToRead: readonly ObjectKey[];
+  /** The objects that would go by cascade, and whose live objects are not known. */
+  readonly unknown: readonly UnknownRemoval[];
   readonly gaps: readonly NotCheckedReason[];
+}
+
+/** An object that the deployer deletes, unless something that is not known keeps it. */
+export interface UnknownRemoval extends RemovedObject {
+  readonly doubt: DeletionDoubt;
 }
 
 /** Limits on following a cascade, since every object in it is read from the cluster. */
 const maxObjects = 5_000;
 const maxRounds = 10;
+
+const undecidedCascade: DeletionDoubt = {
+  gap: { cause: "unknown-input", reason: "its live object does not show whether it goes with what deployed it" },
+  condition: "Its live object does not show whether it stays",
+  isSignOfChange: true,
+};
 
 /**
  * Finds the objects that `removals` delete by cascade. `renderedKeys` are the unit's current objects. The deployer
@@ -53,6 +68,7 @@ export function findCascadedRemovals(
   const keysToRead: ObjectKey[] = [];
   const incompleteOwners = new Set<string>();
   const unreadRemovals: UnreadRemoval[] = [];
+  const unknown: UnknownRemoval[] = [];
   const unlistedGenerators: { name: string; managedCount: number }[] = [];
   for (const { key: ownerKey, live: owner, file, range, race } of deletions) {
     const cascade = findCascadingDeletion(owner);
@@ -66,30 +82,40 @@ export function findCascadedRemovals(
       const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
       if (answer !== undefined) keysToRead.push(key);
       const object = answer && getUpToDateLiveObject(answer);
-      if (answer !== undefined && isFailedRead(getGapCauseOfRead(answer))) unreadRemovals.push({ key, answer });
-      else if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind")
-        incompleteOwners.add(ownerName);
-      if (object === undefined || answer === undefined || !("source" in answer)) continue;
-      if (stringAt(object, "metadata", "deletionTimestamp") !== undefined) continue;
-      const isDeleted = cascade.deletesObject(object);
-      if (isDeleted === undefined) incompleteOwners.add(ownerName);
-      if (!isDeleted) continue;
-      seenIds.add(getObjectId(key));
-      deletions.push({
+      if (answer?.state === "absent" || answer?.state === "noSuchKind") continue;
+      const toRemoval = (liveObject: Value): RemovedObject => ({
         ...cascade.policy,
         unit: ownerName,
         owner: ownerKey,
         notPrunedReason: undefined,
         cause: `it goes with ${ownerName}`,
-        cascades: hasCascadingDeletion(object),
+        cascades: hasCascadingDeletion(liveObject),
         ...(race && { race }),
         key,
-        live: object,
-        source: answer.source,
+        live: liveObject,
         successor: undefined,
         file,
         ...(range && { range }),
       });
+      if (answer !== undefined && isFailedRead(getGapCauseOfRead(answer))) {
+        unreadRemovals.push({ key, answer });
+        continue;
+      }
+      if (object === undefined || answer === undefined || !("source" in answer)) {
+        incompleteOwners.add(ownerName);
+        const doubt = doubtUnreadRemoval({ key, answer: answer ?? { state: "off", message: "there are too many" } });
+        if (answer?.state !== "pending") unknown.push({ ...toRemoval(toOutline(key)), doubt });
+        continue;
+      }
+      if (stringAt(object, "metadata", "deletionTimestamp") !== undefined) continue;
+      const isDeleted = cascade.deletesObject(object);
+      if (isDeleted === undefined) {
+        incompleteOwners.add(ownerName);
+        unknown.push({ ...toRemoval(object), source: answer.source, doubt: undecidedCascade });
+      }
+      if (!isDeleted) continue;
+      seenIds.add(getObjectId(key));
+      deletions.push({ ...toRemoval(object), source: answer.source });
     }
   }
   const gap: NotCheckedReason = {
@@ -102,6 +128,7 @@ export function findCascadedRemovals(
   return {
     objects: deletions.slice(directCount),
     keysToRead,
+    unknown,
     gaps: incompleteOwners.size === 0 ? readGaps : [...readGaps, gap],
   };
 }

@@ -25,8 +25,8 @@ export interface DataScope extends Pick<FileConfig, "target" | "dataKinds"> {
   readonly deletingVolumes?: readonly string[] | undefined;
 }
 
-export interface JudgedRemovals {
-  readonly objects: readonly RemovedObject[];
+interface JudgedRemovals<Removal> {
+  readonly objects: readonly Removal[];
   /** The volumes that the caller must read from the cluster. */
   readonly keysToRead: readonly ObjectKey[];
   readonly gap: NotCheckedReason | undefined;
@@ -35,11 +35,11 @@ export interface JudgedRemovals {
 const claimKind = "PersistentVolumeClaim";
 
 /** Sets each removal's `dataImpact`, which says whether the deletion loses data. */
-export function judgeRemovals(
+export function judgeRemovals<Removal extends RemovedObject>(
   sources: SessionSources,
   scope: DataScope,
-  removals: readonly RemovedObject[],
-): JudgedRemovals {
+  removals: readonly Removal[],
+): JudgedRemovals<Removal> {
   const { target, dataKinds, deletingVolumes = [] } = scope;
   const keysToRead: ObjectKey[] = [];
   const unresolvedNames: string[] = [];
@@ -53,7 +53,7 @@ export function judgeRemovals(
     return stringAt(volume, "spec", "persistentVolumeReclaimPolicy") === "Retain" ? name : undefined;
   }
 
-  function judge(removal: RemovedObject): RemovedObject {
+  function judge(removal: Removal): Removal {
     if (removal.notPrunedReason !== undefined) return removal;
     const { key, live, successor } = removal;
     const liveClaims = listDeletedClaims(sources, target, removal);
@@ -112,7 +112,7 @@ export async function fetchOwnedClaims(
 /** A simulated cluster runs no operator, so it has no owned claims. */
 function needsClaimList({ source, live, notPrunedReason }: RemovedObject): boolean {
   return (
-    notPrunedReason === undefined && source.from === "cluster" && !source.isSimulated && dependsOnOwnedClaims(live)
+    notPrunedReason === undefined && source?.from === "cluster" && !source.isSimulated && dependsOnOwnedClaims(live)
   );
 }
 

@@ -1,29 +1,21 @@
 /**
- * Finds the objects that a deployer would prune: those it applied earlier that its unit no longer contains. They are in
- * no file, so the whole unit is rendered and compared with the deployer's inventory. Each missing object is then read
- * from the cluster, since an annotation may protect it. Invariants: no other result waits for this work, and a folder
- * is not rendered until its inventory is known.
+ * Keeps each unit's table of deletions (`deletionTable.ts`) current: renders the whole unit, reads its inventory, and
+ * says which live objects the rows need. Invariants: no other result waits for this work, and a folder is not rendered
+ * until its inventory is known.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
-import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { formatList } from "../../../shared/util/text.ts";
 import { deletionLosesData } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   type Deployer,
-  diffInventory,
   findDeployer,
-  type InventoryDiff,
   isTrackedBy,
   type NotCheckedReason,
-  type RenderedObjectKey,
   readDeployerConfig,
-  resolvePrunedObjects,
   type TrackingOwner,
 } from "../../desiredState/deployers/public.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
@@ -33,19 +25,17 @@ import { belongsToRelease, type Inventory } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
-import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
+import { type CascadedRemovals, findCascadedRemovals, type UnknownRemoval } from "./cascade.ts";
 import { type DataScope, fetchOwnedClaims, judgeRemovals, listDeletingVolumes } from "./dataEvidence.ts";
+import { type Departures, decideOutcomes, listDepartures, needsRead } from "./deletionTable.ts";
 import type { PlacementResolver } from "./placements.ts";
 import {
   createRemovalFindings,
-  findHookOfSameName,
-  locateUntracedRemoval,
   type RemovalFindings,
   type RemovedObject,
   type RenderedUnitSummary,
   summarizeUnit,
 } from "./removalFindings.ts";
-import { describeUnreadRemovals, type UnreadRemoval } from "./unreadRemovals.ts";
 
 export interface PruneAnalyzer extends RemovalFindings {
   /** Renders a file's unit and reads its inventory, unless both are cached. */
@@ -78,6 +68,8 @@ export interface Removals {
    * only replaced by a copy with a different hash in its name.
    */
   readonly expected: readonly RemovedObject[];
+  /** The objects that may hold data or have deployed some, and whose outcome is unknown. */
+  readonly unknown: readonly UnknownRemoval[];
   /** The objects that the caller must read: those of a cascade, and the volumes of deleted claims. */
   readonly cascadeKeysToRead: readonly ObjectKey[];
   /** Why the list of removals may be incomplete. */
@@ -85,7 +77,7 @@ export interface Removals {
 }
 
 /**
- * Renders a file's whole unit. Gives undefined if some objects cannot be rendered, and "unfinished" while a line is
+ * Renders a file's unit, as far as it can be rendered. Gives undefined if it is not known what that lacks, and "unfinished" while a line is
  * half typed.
  */
 export type RenderWholeUnit = (
@@ -109,7 +101,7 @@ interface UnitInCluster {
 
 interface InventoryComparison extends UnitInCluster {
   readonly inventory: Derived<Inventory>;
-  readonly diff: Derived<InventoryDiff>;
+  readonly departures: Derived<Departures>;
   readonly removals: Derived<Removals>;
 }
 
@@ -141,113 +133,50 @@ export function createPruneAnalyzer(
         ? { appliedObjectKeys: [] }
         : inventories.getForController(target, deployer, controller);
     }, isSameJson);
-    const diff = graph.derived<InventoryDiff>(() => {
-      // Helm puts an object that has no namespace into the release's namespace. After a reinstall, that may be another
-      // namespace than the one of the uninstalled release.
-      const withNamespace = (key: RenderedObjectKey): RenderedObjectKey => ({
-        ...key,
-        namespace: key.namespace ?? subject.newNamespace,
-      });
-      const { appliedObjectKeys } = inventory.get();
-      const objects = renderedKeys.get()?.map(withNamespace);
-      if (appliedObjectKeys.length === 0) return { missing: [] };
-      if (objects === undefined) return { missing: [], incompleteReason: "not all of the rendered objects are known" };
-      // Skip the kinds that were rendered incompletely: the plan already reports them as not checked.
-      const comparableKeys = appliedObjectKeys.filter(
-        ({ kind }) => !unitSummaries.get(id)?.partlyRenderedKinds.includes(kind),
-      );
-      const folderKind = unitSummaries.get(id)?.isSourceAssumed === false ? "folder" : "assumed folder";
-      const difference = diffInventory(
-        comparableKeys,
-        objects,
-        subject.unit?.source.kind === "chart" ? "chart" : folderKind,
-      );
-      if (!unitSummaries.get(id)?.hasUnknownValues || difference.missing.length === 0) return difference;
-      const names = formatList(
-        difference.missing.map(({ key }) => formatObjectKey(key)),
-        3,
-      );
-      return { missing: [], incompleteReason: `only a stored value can keep ${names}` };
-    }, isSameJson);
-    const removals = graph.derived(() => findRemovals(subject, inventory.get(), diff.get()), areSameRemovals);
-    return { ...subject, inventory, diff, removals };
+    const source = { isChart: subject.unit?.source.kind === "chart", newNamespace: subject.newNamespace };
+    const departures = graph.derived(
+      () => listDepartures(inventory.get().appliedObjectKeys, unitSummaries.get(id), source),
+      isSameJson,
+    );
+    const removals = graph.derived(() => findRemovals(subject, inventory.get(), departures.get()), areSameRemovals);
+    return { ...subject, inventory, departures, removals };
   }
 
-  function findRemovals(
-    subject: UnitInCluster,
-    inventory: Inventory,
-    { missing, incompleteReason }: InventoryDiff,
-  ): Removals {
-    const { target, deployer, controller, release } = subject;
+  function findRemovals(subject: UnitInCluster, inventory: Inventory, departures: Departures): Removals {
+    const { target, deployer, controller, release, dataKinds } = subject;
     const config = readDeployerConfig(live, subject, controller);
     const summary = unitSummaries.get(subject.id);
     const isTracked = (object: Value): boolean =>
-      release === undefined
+      inventory.ignoresTracking === true ||
+      (release === undefined
         ? controller !== undefined && isTrackedBy(controller, object, config.settings)
-        : belongsToRelease(release, object);
-    const unreadRemovals: UnreadRemoval[] = [];
-    const objects = missing.flatMap(({ key: listedKey, successor, isRehashed }): readonly RemovedObject[] => {
-      if (isRehashed && summary?.hasEncryptedInput) return [];
-      const answer = live.answer(target, listedKey);
-      const object = getUpToDateLiveObject(answer);
-      // A release's manifest may omit the namespace, which reports name for an object in a cluster.
-      const isInCluster = "source" in answer && answer.source.from === "cluster" && !answer.source.isSimulated;
-      const namespace = isInCluster ? stringAt(object, "metadata", "namespace") : undefined;
-      const key = namespace === undefined ? listedKey : { ...listedKey, namespace };
-      if (object === undefined && !isRehashed && answer.state !== "absent" && answer.state !== "noSuchKind")
-        unreadRemovals.push({ key, answer });
-      if (object === undefined || summary === undefined || !("source" in answer)) return [];
-      if (
-        stringAt(object, "metadata", "deletionTimestamp") !== undefined ||
-        !(inventory.ignoresTracking || isTracked(object))
-      )
-        return [];
-      const hook = findHookOfSameName(summary, key);
-      if (hook !== undefined) {
-        const { file, range } = hook;
-        // The object has become a hook. If the upgrade does not delete the object and runs the hook, report no removal,
-        // since the hook's own entry in the plan describes the effect.
-        return resolvePrunedObjects(config, [object], { hook, dataKinds: subject.dataKinds })
-          .filter(({ notPrunedReason }) => notPrunedReason === undefined || hook.running === undefined)
-          .map((pruned) => ({
-            ...pruned,
-            file,
-            ...(range && { range }),
-            successor: undefined,
-            key,
-            source: answer.source,
-          }));
-      }
-      const cause = summary.findDisablingHelmValue?.(key);
-      const location = {
-        ...(cause ?? locateUntracedRemoval(summary, object)),
-        successor: cause === undefined ? successor : undefined,
-      };
-      const asRendered =
-        successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
-      const removal = { ...location, ...(isRehashed && { isRehashed }), key, source: answer.source };
-      return resolvePrunedObjects(config, [object], { successor: asRendered }).map((pruned) => ({
-        ...pruned,
-        ...removal,
-      }));
-    });
+        : belongsToRelease(release, object));
+    const read = (key: ObjectKey) => live.answer(target, key);
+    const { rows, readGaps } =
+      summary === undefined
+        ? { rows: [], readGaps: [] }
+        : decideOutcomes(departures.objects, { config, summary, dataKinds, read, isTracked });
     const isPruningEnabled = deployer.getPrunePolicy(config, null).notPrunedReason === undefined;
     // List every gap rather than only the first, so that the others still show if the user declares one out of scope.
-    const gaps = isPruningEnabled
-      ? [
-          ...describeUnreadRemovals(unreadRemovals, "no longer in the files"),
-          inventory.gap,
-          describeIncompleteDiff(incompleteReason),
-        ]
-      : [];
-    const scope = { target, dataKinds: subject.dataKinds, deletingVolumes: summary?.deletingVolumes };
-    return mergeCascadedRemovals(
-      sources,
-      scope,
-      objects,
-      findCascadedRemovals(live, target, objects, summary?.objects ?? []),
-      gaps,
-    );
+    const gaps = isPruningEnabled ? [...readGaps, inventory.gap, departures.gap] : [];
+    const scope = { target, dataKinds, deletingVolumes: summary?.deletingVolumes };
+    const followCascade = (removals: readonly RemovedObject[]): CascadedRemovals =>
+      findCascadedRemovals(live, target, removals, summary?.objects ?? []);
+
+    const decided = rows.flatMap(({ outcome, removal }) => (outcome.kind === "unknown" ? [] : (removal ?? [])));
+    const cascade = followCascade(decided);
+    // What goes with an object in doubt is in the same doubt.
+    const doubtful = rows.flatMap(({ outcome, removal }) => {
+      if (outcome.kind !== "unknown" || removal === undefined) return [];
+      const { objects, unknown, keysToRead } = followCascade([removal]);
+      return { keysToRead, objects: [removal, ...objects, ...unknown].map((one) => ({ ...one, doubt: outcome })) };
+    });
+    const withDoubtful = {
+      ...cascade,
+      unknown: [...cascade.unknown, ...doubtful.flatMap(({ objects }) => objects)],
+      keysToRead: [...cascade.keysToRead, ...doubtful.flatMap(({ keysToRead }) => keysToRead)],
+    };
+    return mergeCascadedRemovals(sources, scope, decided, withDoubtful, gaps);
   }
 
   function getInventoryComparison(
@@ -324,7 +253,8 @@ export function createPruneAnalyzer(
       return renderPromisesById.size > 0;
     },
     listPruneCandidates(file) {
-      const keys = (deriveInventoryComparison(file).get()?.diff.get().missing ?? []).map(({ key }) => key);
+      const departures = deriveInventoryComparison(file).get()?.departures.get().objects ?? [];
+      const keys = departures.flatMap((departure) => (needsRead(departure, file) ? departure.key : []));
       return [...keys, ...(getRemovals(file)?.cascadeKeysToRead ?? [])].map((key) => ({ target: file.target, key }));
     },
     listObjectsReplacedBy: (file, { kind, name, namespace }) =>
@@ -336,8 +266,7 @@ export function createPruneAnalyzer(
       ),
     async fetchOwnedClaims(file, maxAgeMs) {
       const removals = getRemovals(file);
-      if (removals !== undefined)
-        await fetchOwnedClaims(sources, file.target, [...removals.objects, ...removals.expected], maxAgeMs);
+      if (removals !== undefined) await fetchOwnedClaims(sources, file.target, listAllRemovals(removals), maxAgeMs);
     },
   };
 }
@@ -353,6 +282,7 @@ export function mergeCascadedRemovals(
   const judged = judgeRemovals(sources, scope, [...removals, ...cascade.objects]);
   const direct = judged.objects.slice(0, removals.length);
   const cascaded = judged.objects.slice(removals.length);
+  const unknown = judgeRemovals(sources, scope, cascade.unknown);
   const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean =>
     isRehashed === true && leftover === undefined;
   // A deletion that the project config exempts from data loss keeps its finding, so that the exemption is visible.
@@ -361,18 +291,17 @@ export function mergeCascadedRemovals(
   return {
     objects: [...direct.filter((removal) => !isExpected(removal)), ...cascaded.filter(isReported)],
     expected: [...cascaded.filter((removal) => !isReported(removal)), ...direct.filter(isExpected)],
-    cascadeKeysToRead: [...cascade.keysToRead, ...judged.keysToRead],
+    unknown: unknown.objects,
+    cascadeKeysToRead: [...cascade.keysToRead, ...judged.keysToRead, ...unknown.keysToRead],
     gaps: [...gaps, ...cascade.gaps, judged.gap].filter((gap) => gap !== undefined),
   };
 }
 
-function describeIncompleteDiff(reason: string | undefined): NotCheckedReason | undefined {
-  return reason === undefined
-    ? undefined
-    : { cause: "unknown-input", reason, nextStep: "Compare with your deployment tool's own diff" };
+function listAllRemovals({ objects, expected, unknown }: Removals): readonly RemovedObject[] {
+  return [...objects, ...expected, ...unknown];
 }
 
 function areSameRemovals(before: Removals, after: Removals): boolean {
-  const listLiveObjects = ({ objects, expected }: Removals): Value => [...objects, ...expected].map(({ live }) => live);
+  const listLiveObjects = (removals: Removals): Value => listAllRemovals(removals).map(({ live }) => live);
   return isSameJson(before, after) && equalValues(listLiveObjects(before), listLiveObjects(after));
 }

@@ -22,11 +22,17 @@ import {
   getToolProfile,
   indexObjectKeys,
   type NoLongerRenderedObject,
+  type NotCheckedReason,
   type RenderedObjectKey,
   type RunningHook,
   readRunningHook,
 } from "../../desiredState/deployers/public.ts";
-import { createDisablingValueFinder, type DisablingChartValue, plansHooks } from "../../desiredState/render/public.ts";
+import {
+  createDisablingValueFinder,
+  type DisablingChartValue,
+  gapCauseByRefusalCode,
+  plansHooks,
+} from "../../desiredState/render/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { DocumentCache } from "../openFiles/documentCache.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
@@ -50,7 +56,8 @@ interface RemovalLocation {
 }
 
 export interface RemovedObject extends NoLongerRenderedObject, PrunedObject, RemovalLocation {
-  readonly source: LiveSource;
+  /** Absent if the object could not be read. */
+  readonly source?: LiveSource;
   /** For a cascaded deletion, the object whose deletion causes this object to be deleted. */
   readonly owner?: ObjectKey;
 }
@@ -65,8 +72,8 @@ interface ReleaseHook extends RemovalLocation {
 export interface RenderedUnitSummary {
   readonly objects: readonly RenderedObjectKey[];
   readonly hooks: readonly ReleaseHook[];
-  /** The kinds that were rendered incompletely: the real apply may send more objects of them. */
-  readonly partlyRenderedKinds: readonly string[];
+  /** The parts that were not rendered. The real apply may send more objects of their `kinds`, or else of any. */
+  readonly omissions: readonly NotCheckedReason[];
   /** Whether the upgrade reuses stored values that the chart did not get. They may enable any object. */
   readonly hasUnknownValues: boolean;
   /** See `Rendering.hasKnownSource`. */
@@ -142,7 +149,12 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   return {
     objects,
     hooks: [...runningHooks, ...(rendering.idleHooks ?? []).map((hook) => ({ ...hook, running: undefined }))],
-    partlyRenderedKinds: rendering.leftOut?.flatMap(({ kinds = [] }) => kinds) ?? [],
+    omissions: (rendering.leftOut ?? []).map(({ code, kinds, message, nextStep }) => ({
+      cause: gapCauseByRefusalCode[code],
+      reason: message,
+      ...(kinds && { kinds }),
+      ...(nextStep && { nextStep }),
+    })),
     hasUnknownValues: rendering.storedValues === "unknown",
     isSourceAssumed: rendering.hasKnownSource !== true,
     hasEncryptedInput:
@@ -226,9 +238,13 @@ export function createRemovalFindings(
 }
 
 /** Creates the finding for a removal, located in `file`. Returns undefined if the user has suppressed it. */
-export function createRemovalFinding(file: OpenFile, removal: RemovedObject): ObjectFinding<FileFinding> | undefined {
+export function createRemovalFinding(
+  file: OpenFile,
+  removal: RemovedObject,
+  statement: ReturnType<typeof describePrunedObjects> = describePrunedObjects([removal], removal.source),
+): ObjectFinding<FileFinding> | undefined {
   const finding = createFindingUnlessSuppressed(file, removesObject, {
-    ...describePrunedObjects([removal], removal.source),
+    ...statement,
     range: (removal.file === file.path ? removal.range : undefined) ?? locateFileAnchorKey(file),
   });
   return finding && { ...finding, object: removal.key, document: 0, item: 0 };

@@ -8,6 +8,7 @@ import { formatList } from "../../../shared/util/text.ts";
 import type { NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
+import type { DeletionDoubt } from "../types/deletions.ts";
 
 export interface UnreadRemoval {
   readonly key: ObjectKey;
@@ -35,4 +36,14 @@ export function describeUnreadRemovals(removals: readonly UnreadRemoval[], why: 
           : "Check with kubectl whether that still exists"),
     };
   });
+}
+
+/** The doubt about an object that is due for deletion, and that may be protected or gone already. */
+export function doubtUnreadRemoval({ key, answer }: UnreadRemoval): DeletionDoubt {
+  const gap = {
+    cause: getGapCauseOfRead(answer),
+    reason: `${formatObjectKey(key)} could not be read`,
+    nextStep: "Check with kubectl whether it still exists",
+  };
+  return { gap, condition: "Its live object was not read", isSignOfChange: true };
 }

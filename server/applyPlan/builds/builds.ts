@@ -90,6 +90,8 @@ export interface UnitBuilds {
    * Like `OpenFileUnitQueries.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed.
    */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
+  /** Like `appliedBy`, but also gives a rendering that lacks the parts in its `leftOut`. */
+  renderAvailableParts: UnitBuilds["appliedBy"];
   /**
    * Renders the kustomization that lists this manifest and leaves it unmodified. Undefined if there is no such
    * kustomization, or if it fails to render.
@@ -131,6 +133,17 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     (openTextsByPath ??= new Map(listOpenSourceFiles().map(({ path = "", text }) => [path, text])));
   const findOpenFileUri = (path: string): string | undefined =>
     listOpenSourceFiles().find((file) => file.path === path)?.uri;
+
+  const renderAvailableParts: UnitBuilds["appliedBy"] = async (file, deployer) => {
+    const build = findBuild(file);
+    const unit = prerenderedBuild?.complete ?? (build?.release === undefined ? undefined : build);
+    if (unit !== undefined) return unit.rendering.mayBeIncomplete ? undefined : unit;
+    if (deployer === undefined) return undefined;
+    return (
+      (await renderings?.appliedBy(deployer, getOpenTexts())) ??
+      (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
+    );
+  };
 
   function listRenderedUnits(file: OpenFile): readonly FileUnit[] {
     // Read the table first to register the dependency: chart membership is not tracked in the graph.
@@ -362,16 +375,10 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       }
     },
     async appliedBy(file, deployer) {
-      if (prerenderedBuild !== undefined)
-        return isRenderingComplete(prerenderedBuild.complete) ? prerenderedBuild.complete : undefined;
-      const build = findBuild(file);
-      if (build?.release !== undefined) return isRenderingComplete(build) ? build : undefined;
-      if (deployer === undefined) return undefined;
-      return (
-        (await renderings?.appliedBy(deployer, getOpenTexts())) ??
-        (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
-      );
+      const unit = await renderAvailableParts(file, deployer);
+      return typeof unit === "object" && !isRenderingComplete(unit) ? undefined : unit;
     },
+    renderAvailableParts,
     async renderListing({ role }) {
       if (role.kind !== "manifest" || role.listedBy === undefined) return undefined;
       const lookup =
@@ -393,8 +400,8 @@ const noPaths: readonly string[] = [];
 /**
  * Whether a rendering has all objects that its deployer applies, apart from omissions that are limited to known kinds.
  */
-function isRenderingComplete({ rendering: { leftOut = [], mayBeIncomplete } }: RenderedUnit): boolean {
-  return leftOut.every(({ kinds }) => kinds !== undefined) && mayBeIncomplete !== true;
+function isRenderingComplete({ rendering: { leftOut = [] } }: RenderedUnit): boolean {
+  return leftOut.every(({ kinds }) => kinds !== undefined);
 }
 
 /**

@@ -144,7 +144,10 @@ function speaksOfThisApply({ severity, isDeferred }: PlanFinding): boolean {
 }
 
 export function countDeletionGaps(plans: readonly Plan[]): number {
-  return plans.flatMap(({ gaps }) => gaps.filter(({ isAboutDeletions }) => isAboutDeletions)).length;
+  return plans.flatMap(({ gaps, objects }) => [
+    ...gaps.filter(({ isAboutDeletions }) => isAboutDeletions),
+    ...objects.filter(({ action, removal }) => action === "notChecked" && removal !== undefined),
+  ]).length;
 }
 
 function countOtherErrorsOf({ findings, objects }: Plan): number {

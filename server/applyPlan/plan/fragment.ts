@@ -12,7 +12,7 @@ export interface PlanFragment
   extends Partial<
       Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes" | "chart">
     >,
-    Pick<Plan, "afterFailure" | "successConditions"> {
+    Pick<PredictedUnit, "afterFailure" | "successConditions" | "unknownDeletions"> {
   /** The texts that the fragment's locations refer to, by file. */
   readonly texts?: ReadonlyMap<string, string>;
 }
@@ -37,6 +37,7 @@ export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]
     forceDamage: findForceDamage(objects.flatMap(({ findings }) => findings)),
     rewrites: fragments.flatMap(({ rewrites = [] }) => rewrites),
     findings: fragments.flatMap(({ findings = [] }) => findings),
+    unknownDeletions: fragments.flatMap(({ unknownDeletions = [] }) => unknownDeletions),
     outOfScope: [],
     gaps: fragments.flatMap(({ gaps = [] }) => gaps),
     leftOut: fragments.flatMap(({ leftOut = [] }) => leftOut),

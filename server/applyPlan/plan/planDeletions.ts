@@ -1,16 +1,24 @@
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
+import { mayHoldData } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import { decodeLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
 import { compareByDataLoss, deletionLosesData } from "../../checks/rules/public.ts";
 import type { NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
+import type { UnknownRemoval } from "../analysis/cascade.ts";
 import type { Removals } from "../analysis/pruning.ts";
-import { createRemovalFinding } from "../analysis/removalFindings.ts";
+import { createRemovalFinding, type RemovedObject } from "../analysis/removalFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
+import type { UnknownDeletion } from "../types/deletions.ts";
+import type { FileFinding, ObjectFinding } from "../types/findings.ts";
 import type { Gap } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import type { PlanOptions } from "../types/planOptions.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
+import { describeUnknownDeletion, toUnknownDeletion } from "./unknownDeletions.ts";
+
+const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace: undefined, name: "" };
 
 /**
  * Plans the objects that the apply prunes. `appliedFile` is the analyzed manifest or rendering, and `texts` holds the
@@ -24,7 +32,7 @@ export function planDeletions(
 ): PlanFragment {
   const removals = context.sources.pruning.getRemovals(appliedFile);
   if (removals === undefined) return {};
-  const objects = planRemovedObjects(context, appliedFile, removals, texts, options);
+  const rows = planRemovedObjects(context, appliedFile, removals, texts, options);
   const outcomes =
     removals.gaps.length === 0
       ? []
@@ -39,7 +47,12 @@ export function planDeletions(
     isFailedRead(cause) && !outcomes.some((outcome) => outcome?.notChecked?.cause === cause);
   const gaps = isNothingChecked ? removals.gaps.filter(isNewFailure) : removals.gaps;
   const location = appliedFile.unit?.declaredAt ?? { file: getPlanFileName(appliedFile), range: { start: 0, end: 0 } };
-  return { objects, gaps: gaps.map((gap) => toDeletionGap(gap, location)) };
+  const hidesClaims = ({ cause, kinds }: NotCheckedReason): boolean =>
+    cause === "unlisted-kinds" && kinds?.includes(claim.kind) === true && mayHoldData(claim, appliedFile);
+  return {
+    ...rows,
+    gaps: gaps.map((gap) => ({ ...toDeletionGap(gap, location), ...(hidesClaims(gap) && { hidesClaims: true }) })),
+  };
 }
 
 export function toDeletionGap(gap: NotCheckedReason, location: SourceLocation): Gap {
@@ -53,21 +66,29 @@ export function planRemovedObjects(
   removals: Removals,
   texts: ReadonlyMap<string, string>,
   options: PlanOptions,
-): readonly PlannedObject[] {
+): Pick<PlanFragment, "objects" | "unknownDeletions"> {
   const expectedRemovals = new Set(removals.expected);
   // The status bar item names lost data, so keep data loss findings even with `objectFindings: false`.
   const reported = new Set(
     removals.objects.filter((removal) => options.objectFindings !== false || deletionLosesData(removal)),
   );
-  const filesByPath = new Map(
-    [...new Set([...reported].map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
-  );
-  return [...removals.objects.toSorted(compareByDataLoss), ...removals.expected].map((removal): PlannedObject => {
+  const filesByPath = new Map<string, OpenFile>();
+  const getFile = (file: string): OpenFile =>
+    getOrCompute(filesByPath, file, () => fileAt(file, texts.get(file) ?? ""));
+
+  function planDecided(removal: RemovedObject): PlannedObject {
+    const hasFinding = reported.has(removal) && removal.successor === undefined && !expectedRemovals.has(removal);
+    return planRemoval(removal, hasFinding ? createRemovalFinding(getFile(removal.file), removal) : undefined);
+  }
+
+  function planUnknown(removal: UnknownRemoval): UnknownDeletion {
+    const { doubt, file } = removal;
+    const finding = createRemovalFinding(getFile(file), removal, describeUnknownDeletion(removal, doubt));
+    return toUnknownDeletion(planRemoval(removal, finding), doubt);
+  }
+
+  function planRemoval(removal: RemovedObject, finding: ObjectFinding<FileFinding> | undefined): PlannedObject {
     const { key, live, notPrunedReason, file, successor, causeValue } = removal;
-    const finding =
-      reported.has(removal) && successor === undefined && !expectedRemovals.has(removal)
-        ? createRemovalFinding(filesByPath.get(file) ?? appliedFile, removal)
-        : undefined;
     const findings = finding === undefined ? [] : [{ ...finding, file, related: [], causeValue }];
     const isKept = notPrunedReason !== undefined;
     const stateBefore = options.states ? decodeLiveObject(live) : undefined;
@@ -95,5 +116,10 @@ export function planRemovedObjects(
         states: { ...commonStateFields, before: stateBefore, after: isKept ? stateBefore : undefined },
       }),
     };
-  });
+  }
+
+  return {
+    objects: [...removals.objects.toSorted(compareByDataLoss), ...removals.expected].map(planDecided),
+    unknownDeletions: removals.unknown.filter(deletionLosesData).map(planUnknown),
+  };
 }

@@ -15,10 +15,15 @@ export function applyScope(plan: Plan, listAccepted: (file: string) => readonly 
   if (!plan.objects.some(isAcceptedObject) && !plan.gaps.some(isAcceptedGap)) return plan;
   return {
     ...plan,
-    objects: plan.objects.map((object) => (isAcceptedObject(object) ? { ...object, action: "outOfScope" } : object)),
+    objects: plan.objects.map((object) => (isAcceptedObject(object) ? toOutOfScope(object) : object)),
     gaps: plan.gaps.filter((gap) => !isAcceptedGap(gap)),
     outOfScope: [...plan.outOfScope, ...plan.gaps.filter(isAcceptedGap)],
   };
+}
+
+/** The finding about a deletion that was not checked says no more than its gap, and so is accepted with it. */
+function toOutOfScope(planned: PlannedObject): PlannedObject {
+  return { ...planned, action: "outOfScope", ...(planned.removal && { findings: [] }) };
 }
 
 /**

@@ -19,8 +19,10 @@ import {
 import type { UnitFinding } from "../types/findings.ts";
 import type { Plan, PredictedUnit, RuleSettings } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
+import { reportUnknownDeletions } from "./unknownDeletions.ts";
 
-export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }: PredictedUnit): Plan {
+export function toPlan(predicted: PredictedUnit): Plan {
+  const { deployment, forceDamage, isSetAside, links: _, ...run } = reportUnknownDeletions(predicted);
   const openConflict = findOpenConflict(run.objects);
   function toPlannedObject(object: PlannedObject): PlannedObject {
     if (object.findings.length === 0 && object.timing === undefined) return object;

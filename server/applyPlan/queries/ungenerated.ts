@@ -162,7 +162,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       const texts = new Map([[file, text]]);
       const gaps = allRemovals.gaps.map((gap) => toDeletionGap(gap, { file, range }));
       return assemblePlan(unit, [
-        { objects: planRemovedObjects(planContext, generatorFile, allRemovals, texts, options), gaps, texts },
+        { ...planRemovedObjects(planContext, generatorFile, allRemovals, texts, options), gaps, texts },
       ]);
     },
   };

@@ -17,6 +17,7 @@ import type {
   UnitDecision,
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { UnknownDeletion } from "./deletions.ts";
 import type { UnitFinding } from "./findings.ts";
 import type { UnitLinks } from "./links.ts";
 import type { PlannedObject } from "./plannedObject.ts";
@@ -125,6 +126,8 @@ export interface PredictedUnit extends Plan {
    * cluster's apply.
    */
   readonly isSetAside?: true;
+  /** The objects with data that may be deleted. `toPlan` adds them to `objects` if the apply changes something. */
+  readonly unknownDeletions?: readonly UnknownDeletion[];
   /** Present only if `PlanOptions.links` is set. */
   readonly links?: UnitLinks;
   /** Set if the objects were predicted for one deployer. `liveSpec` is the spec that its object has in the cluster. */
@@ -168,6 +171,8 @@ export interface Gap extends NotCheckedReason, SourceLocation {
   readonly refusedFile?: string;
   /** Set if only the objects that the apply deletes are unknown, and not those that it sends. */
   readonly isAboutDeletions?: true;
+  /** Set if PVCs are among the kinds that could not be searched for deleted objects. */
+  readonly hidesClaims?: true;
   /** Set if the base revision has this gap too, and the change does not affect it. It still counts as a gap. */
   readonly isPreexisting?: true;
 }

@@ -19,9 +19,10 @@ export interface NoLongerRenderedObject {
   readonly isRehashed?: true;
 }
 
-export interface InventoryDiff {
-  readonly missing: readonly NoLongerRenderedObject[];
-  /** Set if the list of missing objects may be incomplete, with the reason. */
+interface InventoryDiff {
+  /** `doubt` says why an object may be rendered after all. */
+  readonly missing: readonly (NoLongerRenderedObject & { readonly doubt?: string })[];
+  /** Set if some objects are in doubt or were left out, with the reason. */
   readonly incompleteReason?: string;
 }
 
@@ -42,10 +43,7 @@ export function diffInventory(
     addedKeys.length === renderedKeys.length &&
     addedKeys.some((candidate) => !appliedIndex.kinds.has(getGroupKind(candidate)))
   )
-    return {
-      missing: [],
-      incompleteReason: "it applied none of these objects, so its folder may be in another repository",
-    };
+    return toDoubtful(appliedKeys, "it applied none of these objects, so its folder may be in another repository");
   const placeholderNamedKinds = new Set(
     renderedKeys.filter(({ name }) => nameContainsPlaceholder(name)).map(getGroupKind),
   );
@@ -75,9 +73,15 @@ export function diffInventory(
       missing,
       incompleteReason: `${missingKeys.length - maxMissingObjects} more objects are missing than are listed`,
     };
-  return missingKeys.length < unmatchedKeys.length
-    ? { missing, incompleteReason: "some names are only known at apply time" }
-    : { missing };
+  const doubtfulKeys = unmatchedKeys.filter((key) => placeholderNamedKinds.has(getGroupKind(key)));
+  if (doubtfulKeys.length === 0) return { missing };
+  const doubtful = toDoubtful(doubtfulKeys, "some names are only known at apply time");
+  return { ...doubtful, missing: [...missing, ...doubtful.missing] };
+}
+
+function toDoubtful(keys: readonly ObjectKey[], doubt: string): InventoryDiff {
+  const missing = keys.slice(0, maxMissingObjects).map((key) => ({ key, successor: undefined, doubt }));
+  return { missing, incompleteReason: doubt };
 }
 
 /**

@@ -70,7 +70,6 @@ export { dropIgnoreEntry, holdsPosition, readIgnoring, selectsByPosition } from 
 export {
   diffInventory,
   getIdentityWithoutHash,
-  type InventoryDiff,
   indexObjectKeys,
   type NoLongerRenderedObject,
   type RenderedObjectKey,

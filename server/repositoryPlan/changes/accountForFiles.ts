@@ -28,11 +28,11 @@ import {
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
+import { findPossibleCascade } from "./baseCascade.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";
 import type { Sides } from "./changedInputs.ts";
 import { createFileReaderFinder, type FileReaders } from "./fileReaders.ts";
 import { listDifferences, readWrittenObjects } from "./objectVersions.ts";
-import { findPossibleCascade } from "./removedDeployers.ts";
 import { findUncheckedParts, type UncheckedPart, type UncheckedParts } from "./uncheckedParts.ts";
 
 type Verdict = Pick<ChangedFile, "status" | "cause" | "reason" | "isCountedInPlan">;

@@ -21,10 +21,8 @@ import type { OwnershipService, Plan, PlanOptions, PredictedUnit, UnitFinding } 
 import {
   type ApplyUnit,
   describeController,
-  getObjectId,
   getRepositoryRelativeName,
   getToolProfile,
-  indexObjectKeys,
 } from "../../desiredState/deployers/public.ts";
 import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
 import { withNote } from "../ordering/model.ts";
@@ -42,13 +40,13 @@ import { settleRepeatedChanges, settleUnreadCreations } from "../simulation/unre
 import { accountForFiles } from "./accountForFiles.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { checkApiVersions } from "./apiVersions.ts";
-import { applyBackstop, type BackstopContext } from "./backstop.ts";
 import type { Sides } from "./changedInputs.ts";
 import { noteNewExemptions } from "./dataKinds.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
+import { type BaseDeletions, createBaseDeletions } from "./planBaseDeletions.ts";
 import { hasUnreadValues, haveOtherUnreadValues } from "./releaseValues.ts";
-import { createDataAccount, type DataAccount } from "./unaccountedData.ts";
+import { type EditContext, settleEdits } from "./renderedEdits.ts";
 import { withUnresolvedChange } from "./unresolvedInputs.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
 import { findUnusedValues } from "./unusedValues.ts";
@@ -58,8 +56,8 @@ export interface BaseComparison extends Pick<OwnershipService, "planFormerUnit" 
   listFormerKeys(unit: ApplyUnit): Promise<PlanOptions["formerKeys"]>;
   /** Completes the prediction of a unit, before it is run. */
   refine(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit>;
-  readonly dataAccount: DataAccount;
-  /** Applies the backstop, and sets `inputChanges` and `isPreexisting`. `hasStates` is `PlanOptions.states`. */
+  readonly deletions: BaseDeletions;
+  /** Holds the plan against both renderings, and sets `inputChanges` and `isPreexisting`. `hasStates` is `PlanOptions.states`. */
   completePlan(plan: Plan, hasStates: boolean): Promise<Plan>;
   accountForFiles: OwnershipService["accountForFiles"];
 }
@@ -76,7 +74,6 @@ export function createBaseComparison(
   const { head, base, revision } = sides;
   const { affectedIds, findFormerUnit, records, uses } = changes;
   const changedFiles = new Set(revision.changedFiles);
-  const dataAccount = createDataAccount(sides, changes, findClusterView !== undefined);
   const valueFindingsById = new Map<string, Promise<readonly UnitFinding[]>>();
   const renderFormer = (unit: ApplyUnit) => {
     const former = findFormerUnit(unit);
@@ -131,15 +128,9 @@ export function createBaseComparison(
     const units = [...affectedIds].flatMap((id) => head.selections.get(id)?.unit ?? []);
     return flatMapUnits(units, async (unit) => [...((await records.findVersions(unit))?.differences.values() ?? [])]);
   }
-  const summarizeChange = memoize(async (_: UnitChanges) => {
-    const differences = await listAllDifferences();
-    const versions = differences.flatMap(({ before, after }) => [...after, ...before]);
-    return {
-      gainedKeys: indexObjectKeys(
-        differences.flatMap(({ before, after }) => (before.length === 0 ? after.map(({ key }) => key) : [])),
-      ),
-      crd: versions.find(({ key }) => key.kind === "CustomResourceDefinition")?.key,
-    };
+  const findChangedCrd = memoize(async (_: UnitChanges) => {
+    const versions = (await listAllDifferences()).flatMap(({ before, after }) => [...after, ...before]);
+    return versions.find(({ key }) => key.kind === "CustomResourceDefinition")?.key;
   });
 
   async function findOtherCause(
@@ -151,7 +142,7 @@ export function createBaseComparison(
     if (setting === "declaration")
       return `${unit.deployer ? describeController(unit.deployer) : `release ${unit.name}`} changes`;
     if (hasChangedReferences) return `an object that ${unit.name} refers to changes`;
-    const { crd } = await summarizeChange(changes);
+    const crd = await findChangedCrd(changes);
     return crd && `${formatObjectKey(crd)} changes`;
   }
 
@@ -165,7 +156,7 @@ export function createBaseComparison(
   async function holdAgainstRenderings(
     plan: Plan,
     hasStates: boolean,
-    planBase: BackstopContext["planBase"],
+    planBase: EditContext["planBase"],
   ): Promise<Plan> {
     const selection = head.selections.get(plan.unit.id);
     if (
@@ -177,21 +168,18 @@ export function createBaseComparison(
       return plan;
     const versions = await records.findVersions(selection.unit);
     if (versions === undefined) return plan;
-    const backstopped = await applyBackstop(plan, versions, {
+    const checked = await settleEdits(plan, versions, {
       sides,
       hasStates,
       isSimulated: standsForBase(plan.unit),
       isRealCluster: findClusterView === undefined,
       isNewUnit: findFormerUnit(plan.unit) === undefined,
       isWhole: selection.isWhole,
-      isMoved: async (key) => (await summarizeChange(changes)).gainedKeys.has(key),
       findOtherCause: () => findOtherCause(plan.unit, versions),
       planBase,
     });
-    const plannedIds = new Set(plan.objects.map(({ object }) => getObjectId(object)));
-    const addedObjects = backstopped.objects.filter(({ object }) => !plannedIds.has(getObjectId(object)));
-    const checked = await dataAccount.explainUninstalls(backstopped, addedObjects);
-    const comparisonNotes = checked.notes?.filter((note) => !plan.notes?.includes(note)) ?? [];
+    const newNotes = checked.notes?.filter((note) => !plan.notes?.includes(note)) ?? [];
+    const comparisonNotes = [...(plan.comparisonNotes ?? []), ...newNotes];
     const noted = [...new Set(checked.unapplied?.map(({ note }) => note))].reduce(withNote, checked);
     return comparisonNotes.length === 0 ? noted : { ...noted, comparisonNotes };
   }
@@ -230,7 +218,7 @@ export function createBaseComparison(
   /**
    * Removes the predictions that are artifacts of simulating the cluster, and marks the problems that the base has too.
    */
-  async function settleSimulatedPlan(checked: Plan, planBase: BackstopContext["planBase"]): Promise<Plan> {
+  async function settleSimulatedPlan(checked: Plan, planBase: EditContext["planBase"]): Promise<Plan> {
     const withoutGuesses = settleUnreadCreations(await settleRepeatedChanges(checked, head, changes), head, changes);
     const plan = markDuplicate(settleAdoptedObjects(settleUnlistedEntries(withoutGuesses, sides, changes), sides));
     const mayBeOld = listFindings([plan]).some((finding) => finding.severity === "error" || mayBePreexisting(finding));
@@ -253,7 +241,7 @@ export function createBaseComparison(
 
   return {
     planFormerUnit,
-    dataAccount,
+    deletions: createBaseDeletions(sides, changes, findClusterView !== undefined),
     async listEditedObjects(unit) {
       const versions = await records.findVersions(unit);
       return versions && new Set(versions.differences.keys());

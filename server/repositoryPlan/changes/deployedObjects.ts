@@ -3,15 +3,14 @@
  * the build lacks.
  */
 
-import { mergeValues, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
+import { mergeValues, stringAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { uniqueById } from "../../desiredState/catalog/public.ts";
-import { type ApplyUnit, isSyncHook } from "../../desiredState/deployers/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { type DeclaredRelease, type Release, toDeclaredRelease } from "../../desiredState/render/public.ts";
 import { buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
 import { listMissingObjects } from "../simulation/baseGaps.ts";
-import { type ObjectVersion, toVersion } from "./objectVersions.ts";
+import { isHookOfUnit, type ObjectVersion, toVersion } from "./objectVersions.ts";
 import { listWrittenObjects, type WrittenObject } from "./writtenObjects.ts";
 
 /**
@@ -23,7 +22,7 @@ export interface DeployedObject extends ObjectVersion {
   readonly hiddenIdentity?: string | undefined;
 }
 
-export interface Deployment {
+export interface UnitContent {
   /** The unit, with its deployer object as built. */
   readonly unit: ApplyUnit;
   readonly release: Release | undefined;
@@ -39,7 +38,7 @@ export interface Deployment {
   readonly outcome: "complete" | "partial" | "unbuilt" | "fails";
 }
 
-export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): Promise<Deployment> {
+export async function readUnitContent(tree: UnitTree, declaredUnit: ApplyUnit): Promise<UnitContent> {
   const { rendered, children } = await buildUnit(tree, { ...getOrAddSelection(tree, declaredUnit), isWhole: true });
   const { unit = declaredUnit, release, rendering } = rendered ?? {};
   if (rendering?.refusal?.failure !== undefined)
@@ -58,8 +57,6 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
 
   const defaultNamespace = release?.namespace ?? findDefaultNamespace(unit);
   const releases = rendered?.declaredReleases ?? (release ? [toDeclaredRelease(release, rendering?.refusal)] : []);
-  const isHook = (value: Value): boolean =>
-    isSyncHook(unit, value) || (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined);
   const objects = [
     ...renderedObjects.map((object): DeployedObject => ({ ...object, origin: "rendered" })),
     ...leftOut.map((object): DeployedObject => ({ ...object, origin: object.isTemplate ? "template" : "written" })),
@@ -69,7 +66,7 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
     release,
     releases: releases.map((declared) => ({ ...declared, namespace: declared.namespace ?? defaultNamespace })),
     objects: objects
-      .filter(({ value }) => !isHook(value))
+      .filter(({ value }) => !isHookOfUnit(unit, value))
       .map((object) => withDefaultNamespace(object, defaultNamespace)),
     children: uniqueById([...children, ...leftOutChildren]),
     outcome,

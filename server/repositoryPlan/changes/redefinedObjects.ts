@@ -1,5 +1,5 @@
 /**
- * The backstop for an object that several documents define. The simulated cluster has only the last definition, so each
+ * Settles the edits of an object that several documents define. The simulated cluster has only the last definition, so each
  * earlier one would look like an update, and its edit would be compared with another file.
  */
 

@@ -44,6 +44,11 @@ export interface UnitUses {
   findOriginal(unit: ApplyUnit): ApplyUnit | undefined;
 }
 
+/** Whether the unit is taken to run in a cluster, with a deployer that prunes by an inventory. */
+export function isInventoryInUse(uses: UnitUses, unit: ApplyUnit): boolean {
+  return getToolProfile(unit).keepsInventory && ["applied", "byHand"].includes(uses.get(unit));
+}
+
 /** Whether a file lies below the folder of a deployer, which does not read it. */
 export function isLeftOutOfSource({ files }: UnitTree, file: string): boolean {
   const role = files.getRole(file);

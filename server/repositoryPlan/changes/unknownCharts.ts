@@ -21,7 +21,7 @@ import { type RenderProblem, startsWithKeys } from "../../desiredState/render/pu
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
-import type { Deployment } from "./deployedObjects.ts";
+import type { UnitContent } from "./deployedObjects.ts";
 import { type ReleaseWithValues, readDeclaredValues } from "./releaseValues.ts";
 
 /** A release of the base whose chart is unknown. */
@@ -38,7 +38,7 @@ export const unknownClaim: Value = fromPlainJson({ apiVersion: "v1", kind: "Pers
 
 export async function listUnknownReleases(
   tree: UnitTree,
-  { releases }: Deployment,
+  { releases }: UnitContent,
   owner: ObjectKey,
 ): Promise<readonly UnknownRelease[]> {
   const unknownReleases: UnknownRelease[] = [];
@@ -108,8 +108,8 @@ export function isBlindReinstall({ findings, uninstalledKeys = [] }: PlannedObje
 export async function findDroppedStorage(
   { base, head }: Sides,
   { unit }: PredictedUnit,
-  before: Deployment,
-  after: Deployment,
+  before: UnitContent,
+  after: UnitContent,
 ): Promise<readonly UnitFinding[]> {
   const isUnknown = [...before.releases, ...after.releases].some(({ problem }) => problem !== undefined);
   // A unit that was refused before it came to its releases may still have all of them.
@@ -163,7 +163,7 @@ function haveSameObjects(former: ReleaseWithValues, release: ReleaseWithValues):
 
 function describeDeparture(
   former: ReleaseWithValues,
-  before: Deployment,
+  before: UnitContent,
   releases: readonly ReleaseWithValues[],
 ): string {
   const moved = releases.find(({ name, namespace }) => name === former.name && namespace !== former.namespace);

@@ -3,6 +3,8 @@
  * rendering may skip such a file without an error.
  */
 import path from "node:path";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { RenderProblem } from "../../desiredState/render/public.ts";
@@ -50,4 +52,9 @@ export function createUnreadableInputFinder(sides: Sides, loadTexts: LoadTexts):
     }
     return undefined;
   };
+}
+
+/** Whether a text is a Git LFS pointer or locked by git-crypt, so that the file's objects cannot be read. */
+export function isUnreadableText(text: string): boolean {
+  return isLfsPointer(text) || isLockedByGitCrypt(text);
 }

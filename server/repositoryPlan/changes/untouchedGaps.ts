@@ -2,8 +2,10 @@
 
 import type { Gap, PredictedUnit } from "../../applyPlan/types/public.ts";
 import type { AppliedUnit } from "../simulation/simulatedCluster.ts";
+import type { UnitChanges } from "./affectedUnits.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";
 import type { Sides } from "./changedInputs.ts";
+import type { ObjectVersions } from "./objectVersions.ts";
 
 export function markUntouchedGaps(plan: PredictedUnit, sides: Sides, former: AppliedUnit | undefined): PredictedUnit {
   const { unit, gaps } = plan;
@@ -26,21 +28,42 @@ export function markUntouchedGaps(plan: PredictedUnit, sides: Sides, former: App
  * must be confined to other files, each of which holds objects that were rendered and compared, and it must remove no
  * object.
  */
-function isConfinedToManifests(
-  { unit, objects, texts }: PredictedUnit,
+function isConfinedToManifests(plan: PredictedUnit, sides: Sides, former: AppliedUnit): boolean {
+  const updatedFiles = new Set(plan.objects.flatMap(({ action, file }) => (action === "update" ? file : [])));
+  const names = new Set(plan.objects.map(({ object }) => `${object.kind} ${object.name}`));
+  const keepsAllObjects = former.objects.every(({ key }) => names.has(`${key.kind} ${key.name}`));
+  return keepsAllObjects && areAllChangesIn(updatedFiles, plan, sides);
+}
+
+/**
+ * Whether a change leaves alone what a unit's unrendered parts define: it only edits or adds objects in the manifests
+ * that were rendered.
+ */
+export function leavesUnrenderedPartsAlone(
+  sides: Sides,
+  changes: UnitChanges,
+  plan: PredictedUnit,
+  { differences, hasChangedReferences }: ObjectVersions,
+): boolean {
+  if (hasChangedReferences || changes.findChangedSetting(plan.unit) !== undefined) return false;
+  const versions = [...differences.values()].map(({ after }) => after.at(-1));
+  const comparedFiles = new Set(versions.map((version) => version?.file));
+  return !versions.includes(undefined) && areAllChangesIn(comparedFiles, plan, sides);
+}
+
+/** Whether the unit's changed inputs are all among `files`, and are manifests. */
+function areAllChangesIn(
+  files: ReadonlySet<string | undefined>,
+  { unit, texts }: PredictedUnit,
   { head, revision }: Sides,
-  former: AppliedUnit,
 ): boolean {
   const inputFiles = new Set([...texts.files, unit.declaredAt.file]);
   const isInput = (file: string): boolean =>
     inputFiles.has(file) || head.catalog.findUnitsUsing(file).some(({ id }) => id === unit.id);
   const changedInputs = revision.changedFiles.filter(isInput);
-  const updatedFiles = new Set(objects.flatMap(({ action, file }) => (action === "update" ? file : [])));
   const isComparedManifest = (file: string): boolean =>
-    updatedFiles.has(file) && (unit.source.kind !== "chart" || hasWrittenObjects(head, file));
-  const names = new Set(objects.map(({ object }) => `${object.kind} ${object.name}`));
-  const keepsAllObjects = former.objects.every(({ key }) => names.has(`${key.kind} ${key.name}`));
-  return changedInputs.length > 0 && changedInputs.every(isComparedManifest) && keepsAllObjects;
+    files.has(file) && (unit.source.kind !== "chart" || hasWrittenObjects(head, file));
+  return changedInputs.length > 0 && changedInputs.every(isComparedManifest);
 }
 
 /**

@@ -194,11 +194,11 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       async function* finish(predictedRun: PredictedUnit, runs: readonly PredictedUnit[] = []): AsyncIterable<Plan> {
         const { unit } = predictedRun;
         if (isForOtherCluster(predictedRun) && isReported(unit.id) && isOtherClusterInScope(unit)) {
-          const deletions = await baseComparison?.dataAccount.planOtherCluster(predictedRun);
+          const deletions = await baseComparison?.deletions.planOtherCluster(predictedRun);
           if (deletions !== undefined) yield* finish(deletions);
         }
         const hasStates = planOptions.states === true;
-        const run = (await baseComparison?.dataAccount.complete(predictedRun, runs, { hasStates })) ?? predictedRun;
+        const run = (await baseComparison?.deletions.addTo(predictedRun, runs, { hasStates })) ?? predictedRun;
         const environment = nameEnvironment(run.unit);
         const plan = checkSharedCreations({ ...toPlan(await locateCauses(run)), ...(environment && { environment }) });
         if (!isReported(plan.unit.id) || (onlyUnitId ?? plan.unit.id) !== plan.unit.id) return;
@@ -279,7 +279,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         async (other) => (await predictAlone(other, otherUnitView)).plan,
       );
       const runs = await commit.finish(commitContext, referenceContext);
-      const removedRoots = (await baseComparison?.dataAccount.planRemovedRoots()) ?? [];
+      const removedRoots = (await baseComparison?.deletions.planRemovedRoots()) ?? [];
       for (const run of [...runs, ...removedRoots.filter(({ unit }) => isInShard(unit, ownShard))])
         if (!signal?.aborted) yield* finish(run, runs);
     },

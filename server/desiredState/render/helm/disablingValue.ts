@@ -1,6 +1,6 @@
 /**
  * Finds the value that stops a chart from rendering an object, by reading the conditions around the templates of its
- * kind. The result only determines where a finding is shown. There is no result if two values are equally likely.
+ * kind. The result never decides whether the object is deleted. There is no result if two values are equally likely.
  */
 
 import path from "node:path";
@@ -17,6 +17,8 @@ export interface DisablingChartValue extends FileRange {
    * secret: for the condition `if not .Values.password`, it is the password.
    */
   readonly causeValue: "empty" | "set";
+  /** Whether the value is the chart's own, which neither a values file nor a flag sets. */
+  readonly isDefault: boolean;
 }
 
 /**
@@ -97,7 +99,12 @@ export function createDisablingValueFinder(
     );
     return bestCause === undefined || isTied
       ? undefined
-      : { file: bestCause.file, range: bestCause.range, causeValue: bestCause.causeValue };
+      : {
+          file: bestCause.file,
+          range: bestCause.range,
+          causeValue: bestCause.causeValue,
+          isDefault: !bestCause.isOverride,
+        };
   };
 }
 

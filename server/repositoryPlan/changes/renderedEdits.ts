@@ -1,7 +1,7 @@
 /**
- * Checks a finished plan against the renderings of base and head, to catch what the prediction has missed. Invariants:
- * an object whose rendering differs is never silently unchanged or absent, and one whose rendering is equal changes
- * only for a named cause.
+ * Holds the objects that a plan sends against the renderings of base and head. Invariants: an object whose rendering
+ * differs is never silently unchanged, and one whose rendering is equal changes only for a named cause. The objects that
+ * only the base has are in `deletionTable.ts`.
  */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
@@ -13,12 +13,17 @@ import type { Plan, PlannedObject, UnappliedChange } from "../../applyPlan/types
 import { ignoredEdit } from "../../checks/rules/public.ts";
 import { getObjectId, getToolProfile, locateFileStart, startsNothing } from "../../desiredState/deployers/public.ts";
 import { withNote } from "../ordering/model.ts";
+import type { Sides } from "./changedInputs.ts";
 import type { ObjectDifference, ObjectVersion, ObjectVersions } from "./objectVersions.ts";
 import { settleRedefinedObjects } from "./redefinedObjects.ts";
-import { type RemovalContext, reportRemovedObjects } from "./removedObjects.ts";
-import { isStoredAlike, toUnchanged, withRenderedDiff } from "./renderedDiff.ts";
+import { type DiffRequest, isStoredAlike, toUnchanged, withRenderedDiff } from "./renderedDiff.ts";
 
-export interface BackstopContext extends RemovalContext {
+export interface EditContext extends DiffRequest {
+  readonly sides: Sides;
+  /** Whether the cluster is simulated from the base revision. */
+  readonly isSimulated: boolean;
+  /** Whether the plan should cover every object of its unit, and not only a selection. */
+  readonly isWhole: boolean;
   /**
    * Whether the plan is against a cluster, or its saved objects. If neither this nor `isSimulated` is set, it is
    * against an earlier commit.
@@ -35,16 +40,12 @@ export interface BackstopContext extends RemovalContext {
   planBase(): Promise<Plan | undefined>;
 }
 
-export async function applyBackstop(plan: Plan, versions: ObjectVersions, context: BackstopContext): Promise<Plan> {
+export async function settleEdits(plan: Plan, versions: ObjectVersions, context: EditContext): Promise<Plan> {
   const { isSimulated, sides } = context;
   const withoutRedefinitions = isSimulated
     ? settleRedefinedObjects(plan, versions, sides.revision.root, context)
     : plan;
-  const withDifferences = await reportRemovedObjects(
-    showDifferingObjects(withoutRedefinitions, versions, context),
-    versions,
-    context,
-  );
+  const withDifferences = showDifferingObjects(withoutRedefinitions, versions, context);
   // A real cluster may have drifted from the base, so there an object can change although its renderings are equal.
   return isSimulated
     ? settleEqualObjects(withDifferences, versions, context)
@@ -59,7 +60,7 @@ export async function applyBackstop(plan: Plan, versions: ObjectVersions, contex
 async function explainUnchangedObjects(
   plan: Plan,
   { differences }: ObjectVersions,
-  context: BackstopContext,
+  context: EditContext,
 ): Promise<Plan> {
   const namedIds = new Set(plan.unapplied?.map(({ object }) => getObjectId(object)));
   const getDifference = ({ object }: PlannedObject): ObjectDifference | undefined =>
@@ -105,7 +106,7 @@ const unpredictedEdit = {
   nextStep: "Read its diff, or check it against the cluster",
 } as const;
 
-function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, context: BackstopContext): Plan {
+function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, context: EditContext): Plan {
   const sentObjects = plan.objects.filter(({ removal }) => removal === undefined);
   const entriesById = groupBy(sentObjects, ({ object }) => getObjectId(object));
   const replacements = new Map<PlannedObject, PlannedObject>();
@@ -179,13 +180,16 @@ function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, conte
     else if (context.isWhole) showMissingObject(difference.before.at(-1), after);
   }
   const markIfUnchecked = (planned: PlannedObject): PlannedObject =>
-    planned.action === "notChecked" && differences.get(getObjectId(planned.object))?.after.length
+    planned.action === "notChecked" && !planned.removal && differences.get(getObjectId(planned.object))?.after.length
       ? { ...planned, differsFromBase: true }
       : planned;
   const objects = [...plan.objects.map((planned) => replacements.get(planned) ?? planned), ...missingObjects].map(
     markIfUnchecked,
   );
-  const shown = unapplied.length === 0 ? { ...plan, objects } : { ...plan, objects, unapplied };
+  const shown =
+    unapplied.length === 0
+      ? { ...plan, objects }
+      : { ...plan, objects, unapplied: [...unapplied, ...(plan.unapplied ?? [])] };
   return context.isSimulated && objects.some(({ notChecked }) => notChecked === unpredictedEdit)
     ? withoutNoSyncVerdict(shown)
     : shown;
@@ -218,7 +222,7 @@ function showHook(
   planned: PlannedObject,
   after: ObjectVersion,
   candidates: readonly ObjectVersion[],
-  context: BackstopContext,
+  context: EditContext,
 ): PlannedObject {
   const getPrefix = ({ value }: ObjectVersion): string | undefined => stringAt(value, "metadata", "generateName");
   const before = candidates.findLast(
@@ -253,7 +257,7 @@ const unexplainedChange = {
  * Handles objects that are predicted to change although their renderings are equal. A predicted failure is kept: its
  * finding names the cause, and an error counts even if the base had it.
  */
-async function settleEqualObjects(plan: Plan, versions: ObjectVersions, context: BackstopContext): Promise<Plan> {
+async function settleEqualObjects(plan: Plan, versions: ObjectVersions, context: EditContext): Promise<Plan> {
   const replacements = new Map<PlannedObject, PlannedObject>();
   const causedNames: string[] = [];
   let baseActions: ReadonlySet<string> | undefined;

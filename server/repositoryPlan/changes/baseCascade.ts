@@ -5,7 +5,6 @@
  */
 
 import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
-import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { isDataLoss, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
@@ -18,26 +17,16 @@ import {
   findCascadingDeletion,
   findDestination,
   getObjectId,
-  getRepositoryRelativeName,
   getToolProfile,
   hasCascadingDeletion,
   listTrackingMetadata,
-  resolvePrunedObjects,
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { formatKindAndName, isWithin, toWorkingTreePath } from "../../io/files/public.ts";
-import { areOtherEnvironments, looksSetAside } from "../placement/environments.ts";
 import { traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { storeController, unknownObjectKey, withTracking } from "../simulation/applyBase.ts";
 import { placeDeployer } from "../simulation/usualNamespaces.ts";
-import type { UnitChanges } from "./affectedUnits.ts";
-import { listUnitPaths, type Sides } from "./changedInputs.ts";
-import { listDeclarationAppliers } from "./competingDeclarations.ts";
 import { readDataKinds } from "./dataKinds.ts";
-import { findDeployment } from "./deployedObjects.ts";
-import { deploySame, getClusterIdentity } from "./namesakes.ts";
-import { readWrittenObjects } from "./objectVersions.ts";
-import { isUnreadableText } from "./removedObjects.ts";
+import { readUnitContent } from "./deployedObjects.ts";
 import { describeStorage, listUnknownReleases, type UnknownRelease, unknownClaim } from "./unknownCharts.ts";
 
 export interface CascadedObject extends PrunedObject {
@@ -78,12 +67,12 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
   const releasesByUnitId = new Map<string, readonly UnknownRelease[]>();
   async function visit(removed: RemovedUnit): Promise<readonly RemovedUnit[]> {
     const { unit } = removed;
-    const deployment = await findDeployment(base, unit);
-    const { release, children, outcome } = deployment;
-    if (deployment.unit.deployer === undefined) return [];
-    const deployer = placeDeployer(deployment.unit.deployer);
+    const content = await readUnitContent(base, unit);
+    const { release, children, outcome } = content;
+    if (content.unit.deployer === undefined) return [];
+    const deployer = placeDeployer(content.unit.deployer);
     const controller = storeController(deployer);
-    const keys = [...deployment.objects.map(({ key }) => key), unknownObjectKey];
+    const keys = [...content.objects.map(({ key }) => key), unknownObjectKey];
     const status = getToolProfile(unit).records?.createStatus(deployer, keys, release);
     const cascade = findCascadingDeletion(withEntry(asMap(controller.value), "status", status));
     if (deployer.generatedBy !== undefined) generatedKeysByUnitId.set(unit.id, controller.key);
@@ -96,7 +85,7 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
       cause: `it goes with ${ownerName}`,
       notPrunedReason: undefined,
     };
-    const objects = deployment.objects.flatMap(({ key, value, file, origin: objectOrigin }) => {
+    const objects = content.objects.flatMap(({ key, value, file, origin: objectOrigin }) => {
       const live = withTracking(value, listTrackingMetadata({ ...unit, deployer }, release, key));
       if (cascade.deletesObject(live) === false) return [];
       const place = { deployedBy: unit, isRemote: removed.isRemote, isLeftOut: objectOrigin !== "rendered" };
@@ -112,7 +101,7 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
       };
     });
     const countsClaims = isDataLoss(judge(unknownClaim, [unit.declaredAt.file]));
-    const releases = (await listUnknownReleases(base, deployment, controller.key)).map((unknown) => ({
+    const releases = (await listUnknownReleases(base, content, controller.key)).map((unknown) => ({
       ...unknown,
       storage: unknown.storage.filter(({ isKept }) => countsClaims && !isKept),
     }));
@@ -188,62 +177,6 @@ export async function findPossibleCascade(
     others: [...listKeys(false), ...generatedKeys],
     ...(isIncomplete && { isIncomplete }),
   };
-}
-
-/**
- * Lists the units whose deployer object was applied by hand and is now removed from its file. No parent unit applied
- * such an object, so no plan shows its deletion.
- */
-export function listRemovedRoots({ head, base, revision }: Sides, changes: UnitChanges): readonly ApplyUnit[] {
-  const changedFiles = new Set(revision.changedFiles);
-  const toName = (file: string): string =>
-    getRepositoryRelativeName(toWorkingTreePath(revision, file), [revision.root]);
-
-  function isRemoved(unit: ApplyUnit): boolean {
-    const file = toWorkingTreePath(revision, unit.declaredAt.file);
-    if (unit.deployer === undefined || unit.declaration?.isLive || !changedFiles.has(file)) return false;
-    if (changes.findSuccessor(unit) !== undefined) return false;
-    const text = head.inputTexts.get(file) ?? "";
-    if (isUnreadableText(text) || readDocumentsAsKubectl(text).error !== undefined) return false;
-    // Skip an object or generator that is still in the file. A generator's own plan covers what it no longer generates.
-    const name = formatKindAndName(unit.deployer.generatedBy ?? unit.deployer.value);
-    if (readWrittenObjects(text, file).some(({ value }) => formatKindAndName(value) === name)) return false;
-    const isCopy = (other: ApplyUnit): boolean =>
-      getClusterIdentity(other) === getClusterIdentity(unit) &&
-      !areOtherEnvironments(toName(other.declaredAt.file), toName(file)) &&
-      (deploySame(other, unit) || changes.findFormerUnit(other) === undefined);
-    return !head.catalog.findDeployedUnitsNamed(unit.name).some(isCopy);
-  }
-
-  function wasAppliedByHand(unit: ApplyUnit): boolean {
-    const { file } = unit.declaredAt;
-    const appliers = listDeclarationAppliers(base, unit);
-    const isSelf = ({ id, isBootstrap }: ApplyUnit): boolean => isBootstrap === true || id === unit.id;
-    if (appliers.some((applier) => !isSelf(applier) && getToolProfile(applier).keepsInventory)) return false;
-    if (appliers.some(isSelf)) return true;
-    // A deployer object that lies in another unit's folder without being listed there is disabled, not applied by hand.
-    const isBelow = (other: ApplyUnit): boolean =>
-      other.id !== unit.id &&
-      listUnitPaths(other, revision.folder).some((folder) => folder !== revision.folder && isWithin(file, folder));
-    const isSwitchedOff =
-      base.files.index.findDisablingKustomization(file) !== undefined || base.catalog.listDeployedUnits().some(isBelow);
-    return !isSwitchedOff && !looksSetAside(toName(file));
-  }
-
-  return [...base.selections.values()]
-    .map(({ unit }) => unit)
-    .filter((unit) => isRemoved(unit) && wasAppliedByHand(unit));
-}
-
-/** Whether a unit applies its own deployer object, and deletes it once its files no longer have it. */
-export function prunesItself(base: UnitTree, unit: ApplyUnit): boolean {
-  const { deployer } = unit;
-  if (deployer === undefined || deployer.generatedBy !== undefined) return false;
-  const [pruned] = resolvePrunedObjects({ controller: deployer }, [deployer.value]);
-  const appliesItself = listDeclarationAppliers(base, unit).some(
-    ({ id, isBootstrap }) => isBootstrap || id === unit.id,
-  );
-  return appliesItself && pruned !== undefined && pruned.notPrunedReason === undefined;
 }
 
 function isRemote({ deployer }: ApplyUnit): boolean {

@@ -1,0 +1,68 @@
+/**
+ * Reports the rows of the deletion table whose outcome is unknown. Invariant: an apply that changes something does not
+ * pass while an object with data may go. One that changes nothing deletes nothing, and has only its gaps.
+ */
+
+import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
+import type { Finding, FindingStatement } from "../../../shared/ownership/model/finding.ts";
+import { describeScopeFlag, formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
+import { describePrunedObjects } from "../../checks/rules/public.ts";
+import { isChange } from "../../desiredState/deployers/public.ts";
+import type { DeletionDoubt, UnknownDeletion } from "../types/deletions.ts";
+import type { Gap, PredictedUnit } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
+import { willUnitFail } from "./summary.ts";
+
+const claimKind = "PersistentVolumeClaim";
+
+export function describeUnknownDeletion(
+  pruned: PrunedObject,
+  { gap: { cause, nextStep }, condition }: DeletionDoubt,
+): FindingStatement & Pick<Finding, "path" | "severity"> {
+  const acceptance = `accept this with ${describeScopeFlag(cause)}`;
+  const possible = {
+    ...pruned,
+    cause: pruned.cause ?? `what was rendered of ${pruned.unit} lacks it`,
+    race: condition,
+  };
+  return {
+    ...describePrunedObjects([possible], undefined),
+    advice: nextStep === undefined ? `If it stays, ${acceptance}` : `${formatNextStep(nextStep)}, or ${acceptance}`,
+  };
+}
+
+/** Turns the entry of a deletion into that of an object which was not checked. */
+export function toUnknownDeletion(
+  { states: _, timing: __, ...planned }: PlannedObject,
+  { gap, isSignOfChange }: DeletionDoubt,
+): UnknownDeletion {
+  return { planned: { ...planned, action: "notChecked", notChecked: gap }, isSignOfChange };
+}
+
+export function reportUnknownDeletions({ unknownDeletions = [], ...run }: PredictedUnit): PredictedUnit {
+  const hiddenClaims = run.gaps.find(({ hidesClaims }) => hidesClaims);
+  if (unknownDeletions.length === 0 && hiddenClaims === undefined) return run;
+  if (willUnitFail(run) || run.decision?.cause === "suspended") return run;
+  const isChanging = run.objects.some((planned) => planned.hook?.isCounted !== false && isChange(planned));
+  const reported = unknownDeletions.filter(({ isSignOfChange }) => isChanging || isSignOfChange);
+  // A first install has nothing to delete.
+  const isInstalled = run.objects.some(({ live, removal }) => removal !== undefined || live?.state === "live");
+  return {
+    ...run,
+    objects: [...run.objects, ...reported.map(({ planned }) => planned)],
+    gaps: hiddenClaims && isChanging && isInstalled ? [...run.gaps, toClaimsGap(hiddenClaims)] : run.gaps,
+  };
+}
+
+/** Makes the refusal a failed read of its own, which accepting `unlisted-kinds` does not cover. */
+function toClaimsGap({ file, range }: Gap): Gap {
+  return {
+    cause: "not-permitted",
+    kinds: [claimKind],
+    reason: "a deleted PVC would go unnoticed: you may not list PersistentVolumeClaims",
+    nextStep: `Ask for permission to list them, or accept this with ${describeScopeFlag(claimKind)}`,
+    isAboutDeletions: true,
+    file,
+    range,
+  };
+}

@@ -1,0 +1,199 @@
+/** Prints the rows of `deletionTable.ts` into plans. It decides nothing about an object. */
+
+import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
+import {
+  assemblePlan,
+  createObjectFinding,
+  createSourceTexts,
+  describeUnknownDeletion,
+  isForOtherCluster,
+  toUnknownDeletion,
+  willUnitFail,
+  withFinding,
+} from "../../applyPlan/plan/public.ts";
+import type { Gap, Plan, PlannedObject, PredictedUnit, UnappliedChange } from "../../applyPlan/types/public.ts";
+import { deletionLosesData, describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
+import {
+  type ApplyUnit,
+  getRepositoryRelativeName,
+  indexObjectKeys,
+  locateFileStart,
+  type SourceLocation,
+} from "../../desiredState/deployers/public.ts";
+import { toWorkingTreePath } from "../../io/files/public.ts";
+import { withNote } from "../ordering/model.ts";
+import { flatMapUnits } from "../planner/concurrency.ts";
+import type { UnitChanges } from "./affectedUnits.ts";
+import type { Sides } from "./changedInputs.ts";
+import { createBaseDeletionTable, type DeletionRow } from "./deletionTable.ts";
+import { listRemovedRoots } from "./removedRoots.ts";
+import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
+import { createUnknownChartReporter } from "./unknownChartData.ts";
+import { leavesUnrenderedPartsAlone } from "./untouchedGaps.ts";
+
+export interface BaseDeletions {
+  /** Adds to `run` what only the base shows of its deletions. `runs` are all predictions of the same commit. */
+  addTo(run: PredictedUnit, runs: readonly PredictedUnit[], request: DiffRequest): Promise<PredictedUnit>;
+  /**
+   * Plans the possible data loss of a unit that deploys to another cluster. The result is a separate plan, because
+   * reports leave out the plan of a unit for another cluster.
+   */
+  planOtherCluster(run: PredictedUnit): Promise<PredictedUnit | undefined>;
+  /** Plans what may go with each deployer object that the change removes and that no other deployer applied. */
+  planRemovedRoots(): Promise<readonly PredictedUnit[]>;
+}
+
+/** `isSimulated` is set if the cluster is simulated from the base revision. */
+export function createBaseDeletions(sides: Sides, changes: UnitChanges, isSimulated: boolean): BaseDeletions {
+  const { head, revision } = sides;
+  const table = createBaseDeletionTable(sides, changes, isSimulated);
+  const reportUnknownCharts = createUnknownChartReporter(sides, changes, table, isSimulated);
+
+  /** Undefined unless the object is deleted or may be. What goes with a deployer object has a finding only for data. */
+  function planRow(row: DeletionRow, unitLocation: SourceLocation): PlannedObject | undefined {
+    const { key, outcome, deletion, location: { file, range } = unitLocation } = row;
+    if (deletion === undefined || (outcome.kind !== "deleted" && outcome.kind !== "unknown")) return undefined;
+    const planned: PlannedObject = {
+      object: key,
+      action: "delete",
+      timing: { when: "maybe", cause: "race" },
+      removal: {
+        owner: deletion.owner,
+        sparedBy: undefined,
+        successor: undefined,
+        cascades: deletion.cascades === true,
+      },
+      findings: [],
+      file,
+      range,
+    };
+    if (deletion.owner !== undefined && !deletionLosesData(deletion)) return planned;
+    const statement =
+      outcome.kind === "unknown"
+        ? describeUnknownDeletion(deletion, outcome)
+        : describePrunedObjects([{ ...deletion, ...(outcome.condition && { race: outcome.condition }) }], undefined);
+    return withFinding(planned, createObjectFinding(planned, removesObject, statement, head.getRuleConfig(file)));
+  }
+
+  async function addRows(
+    run: PredictedUnit,
+    rows: readonly DeletionRow[],
+    request: DiffRequest,
+  ): Promise<PredictedUnit> {
+    const { unit } = run;
+    const versions = head.selections.has(unit.id) ? await changes.records.findVersions(unit) : undefined;
+    const deletions = rows.flatMap((row) => {
+      const planned = row.outcome.kind === "deleted" ? planRow(row, unit.declaredAt) : undefined;
+      return planned && row.version ? withRenderedDiff(planned, row.version, undefined, request) : (planned ?? []);
+    });
+    const unknownDeletions = rows.flatMap((row) => {
+      const planned = row.deletion && deletionLosesData(row.deletion) ? planRow(row, unit.declaredAt) : undefined;
+      return planned && row.outcome.kind === "unknown" ? toUnknownDeletion(planned, row.outcome) : [];
+    });
+    // What the base says of an object replaces the inventory's doubt about it.
+    const decidedKeys = indexObjectKeys([
+      ...[...deletions, ...unknownDeletions.map(({ planned }) => planned)].map(({ object }) => object),
+      ...rows.flatMap(({ key, outcome }) => (outcome.kind === "moved" ? key : [])),
+    ]);
+    const isUntouched = versions !== undefined && leavesUnrenderedPartsAlone(sides, changes, run, versions);
+    const remainingDoubts = (run.unknownDeletions ?? []).filter(
+      ({ planned, isSignOfChange }) => !decidedKeys.has(planned.object) && (isSignOfChange || !isUntouched),
+    );
+    const withDeletions = {
+      ...run,
+      objects: [...run.objects, ...deletions],
+      unknownDeletions: [...remainingDoubts, ...unknownDeletions],
+    };
+    // Where a side has no rendering, the unit's own gap stands for the objects without data.
+    return versions === undefined ? withDeletions : addHarmlessRows(withDeletions, rows, sides);
+  }
+
+  /** Makes a plan for deletions that belong to no predicted unit. */
+  function planAlone(
+    id: string,
+    { name, tool }: ApplyUnit,
+    location: SourceLocation,
+    rows: readonly DeletionRow[],
+  ): PredictedUnit | undefined {
+    const objects = rows.flatMap((row) => planRow(row, location) ?? []);
+    if (objects.length === 0) return undefined;
+    const unit: ApplyUnit = { id, name, tool, source: { kind: "files", files: [location.file] }, declaredAt: location };
+    const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]), objects);
+    return { ...assemblePlan(unit, []), objects, texts };
+  }
+
+  return {
+    async addTo(run, runs, request) {
+      const appliesNothing = willUnitFail(run) || run.leftOut.some(({ broken }) => broken) || isForOtherCluster(run);
+      return reportUnknownCharts(appliesNothing ? run : await addRows(run, await table.listRows(run, runs), request));
+    },
+    async planOtherCluster(run) {
+      const { unit, placement } = run;
+      if (placement?.runsHere !== false || placement.isChosenByUser) return undefined;
+      return planAlone(`other-cluster:${unit.id}`, unit, unit.declaredAt, await table.listRowsOfOtherCluster(run));
+    },
+    planRemovedRoots: () =>
+      flatMapUnits(listRemovedRoots(sides, changes), async (root) => {
+        const location = locateFileStart(toWorkingTreePath(revision, root.declaredAt.file));
+        const plan = planAlone(`removed:${root.id}`, root, location, await table.listRowsOfRemovedRoot(root));
+        return plan === undefined ? [] : [plan];
+      }),
+  };
+}
+
+/** Names the rendered objects that stay in the cluster, and gives a gap to those without data that may not. */
+function addHarmlessRows(run: PredictedUnit, allRows: readonly DeletionRow[], sides: Sides): PredictedUnit {
+  const { unit } = run;
+  const rows = allRows.filter(({ version }) => version !== undefined);
+  const gaps = rows.flatMap(({ key, outcome, deletion }): Gap | readonly never[] => {
+    if (outcome.kind !== "unknown" || (deletion && deletionLosesData(deletion))) return [];
+    const hasGap = run.gaps.some(({ reason }) => reason === outcome.gap.reason);
+    return hasGap || (nameContainsPlaceholder(key.name) && run.gaps.length > 0)
+      ? []
+      : { ...outcome.gap, ...unit.declaredAt };
+  });
+  const unapplied = listKeptObjects(run, rows, sides);
+  const names = rows.flatMap(({ key, keptBy }) => (keptBy === "inventory" ? formatObjectKey(key) : []));
+  const note = `${unit.name} no longer has ${formatList(names)}, for which no deletion is predicted`;
+  const plan = { ...run, gaps: [...run.gaps, ...gaps], ...(unapplied.length > 0 && { unapplied }) };
+  return names.length === 0 ? plan : withNote({ ...plan, comparisonNotes: [note] }, note);
+}
+
+function listKeptObjects(
+  { unit }: Plan,
+  rows: readonly DeletionRow[],
+  { revision }: Sides,
+): readonly UnappliedChange[] {
+  const getFile = ({ version }: DeletionRow): string | undefined =>
+    version?.file && toWorkingTreePath(revision, version.file);
+  /** A unit of plain manifests has no name of its own, so its note names the file that had the objects. */
+  function getSubject(row: DeletionRow): string {
+    const file = unit.source.kind === "files" ? getFile(row) : undefined;
+    return file === undefined ? unit.name : getRepositoryRelativeName(file, [revision.root]);
+  }
+  const leftByKubectl = groupBy(
+    rows.filter(({ keptBy }) => keptBy === "kubectl"),
+    getSubject,
+  );
+  const kubectlNotes = new Map(
+    [...leftByKubectl].map(([subject, group]) => {
+      const names = formatList(group.map(({ key }) => formatObjectKey(key)));
+      return [subject, `${subject} no longer has ${names}, which kubectl apply does not delete`];
+    }),
+  );
+  return rows.flatMap((row) => {
+    const { key, outcome, keptBy } = row;
+    if (outcome.kind !== "kept" || keptBy === undefined || keptBy === "inventory") return [];
+    const note = {
+      prediction: undefined,
+      kubectl: kubectlNotes.get(getSubject(row)),
+      hook: `${unit.name} no longer has the hook ${formatObjectKey(key)}`,
+      crds: `${unit.name} no longer has ${formatObjectKey(key)}`,
+      policy: `${unit.name} no longer has ${formatObjectKey(key)}, which stays in the cluster: ${outcome.reason}`,
+    }[keptBy];
+    return { object: key, file: getFile(row) ?? unit.declaredAt.file, change: "removed", ...(note && { note }) };
+  });
+}
