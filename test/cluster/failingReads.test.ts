@@ -117,7 +117,7 @@ async function check(
 }
 
 /** Lists what is wrong with a run in which a request has failed for `reason`. */
-function listProblems(run: Run, truth: Run, failing: string, { name, reason }: (typeof faults)[number]): string[] {
+function listProblems(run: Run, truth: Run, failing: string, { reason }: (typeof faults)[number]): string[] {
   const problems: string[] = [];
   // After the first refusal, a search skips the lists that the role forbids. Which one is the first depends on timing.
   if (!run.statuses.has(failing) && truth.statuses.get(failing) !== 403) problems.push("the request was not sent");
@@ -130,13 +130,7 @@ function listProblems(run: Run, truth: Run, failing: string, { name, reason }: (
   if (!isTrue && !newGaps.some((gap) => reason.test(gap.reason)))
     problems.push("the result differs, and no gap gives the reason");
 
-  // docs/ci.md lists one gap that may hide a loss: the role may list neither Secrets nor the deleted object's kind.
-  const isDocumented =
-    name === "403" &&
-    newGaps.some(({ cause, reason }) => cause === "unlisted-kinds" && /PersistentVolumeClaim/.test(reason));
-  const missed = truth.findings.filter(
-    (finding) => !run.findings.includes(finding) && !(finding === loss && isDocumented),
-  );
+  const missed = truth.findings.filter((finding) => !run.findings.includes(finding));
   if (missed.length > 0 && run.code === 0) problems.push(`exit code 0 without ${missed}`);
   // A conflict fails the run by itself, and must not be all that keeps a missed loss from exit code 0.
   if (missed.includes(loss) && !run.gaps.some(({ cause }) => isFailedRead(cause)))

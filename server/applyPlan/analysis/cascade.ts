@@ -17,8 +17,9 @@ import {
 } from "../../desiredState/deployers/public.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
-import type { LiveObjectStore } from "../liveState/liveStore.ts";
+import type { SessionSources } from "../liveState/sources.ts";
 import type { DeletionDoubt } from "../types/deletions.ts";
+import { listTrackedClaims } from "./dataEvidence.ts";
 import { toOutline } from "./deletionTable.ts";
 import type { RemovedObject } from "./removalFindings.ts";
 import { describeUnreadRemovals, doubtUnreadRemoval, type UnreadRemoval } from "./unreadRemovals.ts";
@@ -56,7 +57,7 @@ const undecidedCascade: DeletionDoubt = {
  * adopts those objects before it prunes, which can keep them out of the cascade.
  */
 export function findCascadedRemovals(
-  live: Pick<LiveObjectStore, "answer">,
+  sources: SessionSources,
   target: ClusterTarget,
   removals: readonly RemovedObject[],
   renderedKeys: readonly ObjectKey[],
@@ -70,16 +71,20 @@ export function findCascadedRemovals(
   const unreadRemovals: UnreadRemoval[] = [];
   const unknown: UnknownRemoval[] = [];
   const unlistedGenerators: { name: string; managedCount: number }[] = [];
-  for (const { key: ownerKey, live: owner, file, range, race } of deletions) {
+  const claimGaps: NotCheckedReason[] = [];
+  for (const deletion of deletions) {
+    const { key: ownerKey, live: owner, file, range, race } = deletion;
     const cascade = findCascadingDeletion(owner);
     if (cascade === undefined) continue;
     const ownerName = formatObjectKey(ownerKey);
     if (cascade.managedObjectKeys === undefined) incompleteOwners.add(ownerName);
     if (cascade.managedObjectKeys === undefined && isGenerator(owner))
       unlistedGenerators.push({ name: ownerKey.name, managedCount: cascade.managedCount ?? 0 });
-    for (const key of cascade.managedObjectKeys ?? []) {
+    const claims = listTrackedClaims(sources, target, deletion);
+    if (claims.gap !== undefined) claimGaps.push(claims.gap);
+    for (const key of cascade.managedObjectKeys ?? claims.keys) {
       if (seenIds.has(getObjectId(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;
-      const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
+      const answer = keysToRead.length < maxObjects ? sources.live.answer(target, key) : undefined;
       if (answer !== undefined) keysToRead.push(key);
       const object = answer && getUpToDateLiveObject(answer);
       if (answer?.state === "absent" || answer?.state === "noSuchKind") continue;
@@ -124,7 +129,7 @@ export function findCascadedRemovals(
     nextStep: "Look for volumes and other data among them before you apply",
     ...(unlistedGenerators.length === incompleteOwners.size && { unlistedGenerators }),
   };
-  const readGaps = describeUnreadRemovals(unreadRemovals, "deployed by a deleted object");
+  const readGaps = [...describeUnreadRemovals(unreadRemovals, "deployed by a deleted object"), ...claimGaps];
   return {
     objects: deletions.slice(directCount),
     keysToRead,

@@ -4,14 +4,21 @@
  */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { dependsOnOwnedClaims, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { DataImpact, DeletedClaim } from "../../../shared/ownership/model/data.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import type { NotCheckedReason } from "../../desiredState/deployers/public.ts";
+import {
+  findCascadingDeletion,
+  findDeployer,
+  isSameTrackingOwner,
+  type NotCheckedReason,
+  toControllerObject,
+} from "../../desiredState/deployers/public.ts";
 import type { Rendering } from "../../desiredState/render/public.ts";
-import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import type { ClusterTarget, ListFailure, ObjectKey } from "../../io/cluster/ports.ts";
 import { getGapCauseOfList } from "../liveState/liveAnswers.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { FileConfig } from "../openFiles/openFile.ts";
@@ -78,14 +85,40 @@ export function judgeRemovals<Removal extends RemovedObject>(
   const [failure] = removals.flatMap(
     ({ key }) => sources.resourcePolicies.findFailure(target, key.namespace ?? "", claimKind) ?? [],
   );
-  const statement = `PVCs could not be listed, and some may go with ${formatList(unresolvedNames)}`;
-  const gap: NotCheckedReason = {
+  return { objects, keysToRead, gap: describeUnlistedClaims(unresolvedNames, failure) };
+}
+
+function describeUnlistedClaims(ownerNames: readonly string[], failure: ListFailure | undefined): NotCheckedReason {
+  const statement = `PVCs could not be listed, and some may go with ${formatList(ownerNames)}`;
+  return {
     cause: (failure && getGapCauseOfList(failure)) ?? "unknown-input",
     kinds: [claimKind],
     reason: failure?.isUnanswered ? `${statement}: ${failure.problem}` : statement,
     nextStep: "Get permission to list PersistentVolumeClaims, or look at their ownerReferences",
   };
-  return { objects, keysToRead, gap };
+}
+
+/** Finds the claims that a deleted deployer object without an inventory has deployed. */
+export function listTrackedClaims(
+  { resourcePolicies, live }: SessionSources,
+  target: ClusterTarget,
+  removal: RemovedObject,
+): { readonly keys: readonly ObjectKey[]; readonly gap: NotCheckedReason | undefined } {
+  const namespace = findCascadingDeletion(removal.live)?.claimNamespace;
+  if (namespace === undefined) return { keys: [], gap: undefined };
+  const controller = toControllerObject(removal.live);
+  function isTracked(claim: Value): boolean {
+    const tracker = findDeployer({ controller })?.findTrackingOwner(claim, { controller });
+    return tracker !== undefined && isSameTrackingOwner(tracker, controller);
+  }
+  const claims = isDeletedInCluster(removal)
+    ? resourcePolicies.get(target, namespace, claimKind)
+    : live.listSavedObjects(target, claimKind);
+  const failure = resourcePolicies.findFailure(target, namespace, claimKind);
+  return {
+    keys: (claims ?? []).filter((claim) => isTracked(claim)).map(readObjectKey),
+    gap: failure && describeUnlistedClaims([formatObjectKey(removal.key)], failure),
+  };
 }
 
 export function listDeletingVolumes({ objects }: Rendering): readonly string[] {
@@ -98,22 +131,29 @@ function restsOnMissingEvidence(impact: DataImpact): boolean {
   return impact.kind === "none" && !impact.isCertain;
 }
 
-/** Lists the claims of the namespaces in which a deleted custom resource may own some. */
+/** Lists the claims of the namespaces in which a deleted custom resource may own some, or have deployed some. */
 export async function fetchOwnedClaims(
   { resourcePolicies }: SessionSources,
   target: ClusterTarget,
   removals: readonly RemovedObject[],
   maxAgeMs: number,
 ): Promise<void> {
-  const namespaces = new Set(removals.filter(needsClaimList).map(({ key }) => key.namespace ?? ""));
+  const listNamespaces = ({ key, live }: RemovedObject): readonly (string | undefined)[] => [
+    dependsOnOwnedClaims(live) ? (key.namespace ?? "") : undefined,
+    findCascadingDeletion(live)?.claimNamespace,
+  ];
+  const namespaces = new Set(
+    removals
+      .filter(isDeletedInCluster)
+      .flatMap(listNamespaces)
+      .filter((namespace) => namespace !== undefined),
+  );
   await Promise.all([...namespaces].map((namespace) => resourcePolicies.fetchClaims(target, namespace, maxAgeMs)));
 }
 
 /** A simulated cluster runs no operator, so it has no owned claims. */
-function needsClaimList({ source, live, notPrunedReason }: RemovedObject): boolean {
-  return (
-    notPrunedReason === undefined && source?.from === "cluster" && !source.isSimulated && dependsOnOwnedClaims(live)
-  );
+function isDeletedInCluster({ source, notPrunedReason }: RemovedObject): boolean {
+  return notPrunedReason === undefined && source?.from === "cluster" && !source.isSimulated;
 }
 
 /**
@@ -128,7 +168,7 @@ function listDeletedClaims(
   const { key, live } = removal;
   if (key.kind === claimKind) return [live];
   if (!dependsOnOwnedClaims(live)) return [];
-  const claims = needsClaimList(removal)
+  const claims = isDeletedInCluster(removal)
     ? sources.resourcePolicies.get(target, key.namespace ?? "", claimKind)
     : sources.live.listSavedObjects(target, claimKind);
   return claims?.filter((claim) => namesAsOwner(claim, live));

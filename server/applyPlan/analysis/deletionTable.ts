@@ -100,7 +100,7 @@ export function listDepartures(
       storedGap && {
         gap: storedGap,
         condition: "It stays only if a stored value keeps it",
-        isSignOfChange: summary?.findDisablingHelmValue?.(key)?.isDefault !== true,
+        isSignOfChange: summary?.findDisablingHelmValue?.(key)?.isOffByDefault !== true,
       }
     );
   }

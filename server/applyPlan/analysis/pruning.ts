@@ -161,7 +161,7 @@ export function createPruneAnalyzer(
     const gaps = isPruningEnabled ? [...readGaps, inventory.gap, departures.gap] : [];
     const scope = { target, dataKinds, deletingVolumes: summary?.deletingVolumes };
     const followCascade = (removals: readonly RemovedObject[]): CascadedRemovals =>
-      findCascadedRemovals(live, target, removals, summary?.objects ?? []);
+      findCascadedRemovals(sources, target, removals, summary?.objects ?? []);
 
     const decided = rows.flatMap(({ outcome, removal }) => (outcome.kind === "unknown" ? [] : (removal ?? [])));
     const cascade = followCascade(decided);

@@ -149,12 +149,14 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   return {
     objects,
     hooks: [...runningHooks, ...(rendering.idleHooks ?? []).map((hook) => ({ ...hook, running: undefined }))],
-    omissions: (rendering.leftOut ?? []).map(({ code, kinds, message, nextStep }) => ({
-      cause: gapCauseByRefusalCode[code],
-      reason: message,
-      ...(kinds && { kinds }),
-      ...(nextStep && { nextStep }),
-    })),
+    omissions: (rendering.refusal ? [rendering.refusal] : (rendering.leftOut ?? [])).map(
+      ({ code, kinds, message, nextStep }) => ({
+        cause: gapCauseByRefusalCode[code],
+        reason: message,
+        ...(kinds && { kinds }),
+        ...(nextStep && { nextStep }),
+      }),
+    ),
     hasUnknownValues: rendering.storedValues === "unknown",
     isSourceAssumed: rendering.hasKnownSource !== true,
     hasEncryptedInput:

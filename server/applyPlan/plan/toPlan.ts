@@ -22,7 +22,14 @@ import type { PlannedObject } from "../types/plannedObject.ts";
 import { reportUnknownDeletions } from "./unknownDeletions.ts";
 
 export function toPlan(predicted: PredictedUnit): Plan {
-  const { deployment, forceDamage, isSetAside, links: _, ...run } = reportUnknownDeletions(predicted);
+  const {
+    deployment,
+    forceDamage,
+    isSetAside,
+    links: _,
+    unrenderedUnit: __,
+    ...run
+  } = reportUnknownDeletions(predicted);
   const openConflict = findOpenConflict(run.objects);
   function toPlannedObject(object: PlannedObject): PlannedObject {
     if (object.findings.length === 0 && object.timing === undefined) return object;

@@ -19,7 +19,7 @@ export function describeUnknownDeletion(
   pruned: PrunedObject,
   { gap: { cause, nextStep }, condition }: DeletionDoubt,
 ): FindingStatement & Pick<Finding, "path" | "severity"> {
-  const acceptance = `accept this with ${describeScopeFlag(cause)}`;
+  const steps = [...(nextStep ? [formatNextStep(nextStep)] : []), `If it stays, pass ${describeScopeFlag(cause)}`];
   const possible = {
     ...pruned,
     cause: pruned.cause ?? `what was rendered of ${pruned.unit} lacks it`,
@@ -27,7 +27,7 @@ export function describeUnknownDeletion(
   };
   return {
     ...describePrunedObjects([possible], undefined),
-    advice: nextStep === undefined ? `If it stays, ${acceptance}` : `${formatNextStep(nextStep)}, or ${acceptance}`,
+    advice: steps.join(". "),
   };
 }
 
@@ -36,7 +36,9 @@ export function toUnknownDeletion(
   { states: _, timing: __, ...planned }: PlannedObject,
   { gap, isSignOfChange }: DeletionDoubt,
 ): UnknownDeletion {
-  return { planned: { ...planned, action: "notChecked", notChecked: gap }, isSignOfChange };
+  // The finding and the gap of the plan say why.
+  const notChecked = { ...gap, reason: "it may be deleted" };
+  return { planned: { ...planned, action: "notChecked", notChecked }, isSignOfChange };
 }
 
 export function reportUnknownDeletions({ unknownDeletions = [], ...run }: PredictedUnit): PredictedUnit {

@@ -137,7 +137,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
           },
         ];
       });
-      const findCascadingDeletions = () => findCascadedRemovals(live, target, removals, []);
+      const findCascadingDeletions = () => findCascadedRemovals(context.sources, target, removals, []);
       await readUntilNoNewObjects(() => findCascadingDeletions().keysToRead, fetchLiveObjects);
       await fetchOwnedClaims(context.sources, target, findCascadingDeletions().objects, Number.POSITIVE_INFINITY);
       const mergeRemovals = (gaps: readonly (NotCheckedReason | undefined)[]) =>
@@ -148,7 +148,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
           findCascadingDeletions(),
           gaps,
         );
-      await fetchLiveObjects(mergeRemovals([]).cascadeKeysToRead.filter(({ kind }) => kind === "PersistentVolume"));
+      await readUntilNoNewObjects(() => mergeRemovals([]).cascadeKeysToRead, fetchLiveObjects);
       const uncertaintyGap: NotCheckedReason = {
         cause: "unknown-input",
         reason: `${policy.unit} may no longer generate ${formatList(possibleDeletionKeys.map(formatObjectKey))}`,

@@ -128,6 +128,8 @@ export interface PredictedUnit extends Plan {
   readonly isSetAside?: true;
   /** The objects with data that may be deleted. `toPlan` adds them to `objects` if the apply changes something. */
   readonly unknownDeletions?: readonly UnknownDeletion[];
+  /** Set if the unit could not be rendered at all: the unit, with its deployer object as its parent builds it. */
+  readonly unrenderedUnit?: ApplyUnit;
   /** Present only if `PlanOptions.links` is set. */
   readonly links?: UnitLinks;
   /** Set if the objects were predicted for one deployer. `liveSpec` is the spec that its object has in the cluster. */

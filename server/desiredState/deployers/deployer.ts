@@ -302,6 +302,8 @@ export interface CascadingDeletion {
   readonly managedCount?: number;
   /** Set if the objects are deleted even when another apply unit has taken them over. */
   readonly ignoresTracking?: true;
+  /** Without `managedObjectKeys`: the namespace of this cluster in which its PVCs can be found by their labels. */
+  readonly claimNamespace?: string | undefined;
   /** Undefined if the live object does not show whether it is deleted. */
   deletesObject(liveObject: Value): boolean | undefined;
 }

@@ -22,11 +22,6 @@ export interface UnitDiscovery extends ApplyDeclarationReader {
    * to the file.
    */
   isSettingsFile?(name: string): boolean;
-  /**
-   * Whether a deployer object in `text` could pick up the named file through a glob or a folder scan, although that
-   * file is not a manifest. `text` may be a template.
-   */
-  mayComeAcross?(text: string, repositoryRelativeName: string): boolean;
   /** Whether `render` takes this declaration. */
   canRender(declaration: ApplyDeclaration): boolean;
   /**

@@ -55,7 +55,7 @@ export function hasDocumentationName(name: string): boolean {
 }
 
 /** Whether a file whose name starts with a dot is meant for a deployer. */
-export function hasHiddenInputName(fileName: string): boolean {
+function hasHiddenInputName(fileName: string): boolean {
   return /^\.argocd-source|values/i.test(fileName);
 }
 

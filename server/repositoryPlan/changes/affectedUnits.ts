@@ -12,19 +12,11 @@
  *   not, and `openReaders.ts` finds their reach from the indexes and the texts.
  * - `unresolvedInputs.ts` gives a unit a gap if a ConfigMap or Secret that it takes values from changes, and no lookup
  *   finds it.
- * - `outOfReach.ts` lets the command line stop before any build, if the changed documents, workflows or hidden files
- *   are within no unit's reach, and no folder is added or removed.
  *
- * Three checks catch what a prediction has missed. The comparison keeps their evidence in `buildRecords.ts`.
- * - `backstop.ts` compares each finished plan with the unit's two renderings, also if the plan is against a real
- *   cluster.
+ * What the two revisions add to a prediction, from the evidence in `buildRecords.ts`:
+ * - `deletionTable.ts` gives a row to each object that only the base deploys, before causes are located.
+ * - `renderedEdits.ts` holds the objects that a plan sends against the unit's two renderings.
  * - `accountForFiles.ts` then gives each changed file a status.
- * - `unaccountedData.ts` adds a possible deletion for each object with data that the base deploys and neither the head
- *   nor a plan accounts for. It runs before causes are located. `deployedObjects.ts` lists a side's objects, from
- *   `writtenObjects.ts` where the build lacks them, and `removedDeployers.ts` derives a cascading deletion from the
- *   base where the cluster has no inventory.
- *
- * `unknownCharts.ts` judges a release whose chart is unknown by its values alone.
  *
  * `inputChanges.ts` shows the changed inputs of what was not rendered. Env files, helper templates and Jsonnet are read
  * only roughly, so an equal outline of them proves nothing.

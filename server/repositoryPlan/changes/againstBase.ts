@@ -32,11 +32,12 @@ import { getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
 import { settleAdoptedObjects } from "../simulation/adoptedObjects.ts";
 import { type DoubtContext, settleObjectFailures, settleUnitFailures } from "../simulation/doubtfulFailures.ts";
 import { settleFinishedJobs } from "../simulation/finishedJobs.ts";
+import { settleRepeatedChanges } from "../simulation/repeatedChanges.ts";
 import type { FindClusterView } from "../simulation/simulateBase.ts";
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
 import { doubtUnchangedObjects, settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
+import { settleUndeployedCreations } from "../simulation/undeployedChanges.ts";
 import { settleUnlistedEntries } from "../simulation/unlistedEntries.ts";
-import { settleRepeatedChanges, settleUnreadCreations } from "../simulation/unreadChanges.ts";
 import { accountForFiles } from "./accountForFiles.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { checkApiVersions } from "./apiVersions.ts";
@@ -57,6 +58,8 @@ export interface BaseComparison extends Pick<OwnershipService, "planFormerUnit" 
   /** Completes the prediction of a unit, before it is run. */
   refine(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit>;
   readonly deletions: BaseDeletions;
+  /** Whether the change affects a unit through the files that it reads, and not through its declaration or settings. */
+  hasChangedInputs(unit: ApplyUnit): boolean;
   /** Holds the plan against both renderings, and sets `inputChanges` and `isPreexisting`. `hasStates` is `PlanOptions.states`. */
   completePlan(plan: Plan, hasStates: boolean): Promise<Plan>;
   accountForFiles: OwnershipService["accountForFiles"];
@@ -219,7 +222,11 @@ export function createBaseComparison(
    * Removes the predictions that are artifacts of simulating the cluster, and marks the problems that the base has too.
    */
   async function settleSimulatedPlan(checked: Plan, planBase: EditContext["planBase"]): Promise<Plan> {
-    const withoutGuesses = settleUnreadCreations(await settleRepeatedChanges(checked, head, changes), head, changes);
+    const withoutGuesses = settleUndeployedCreations(
+      await settleRepeatedChanges(checked, head, changes),
+      head,
+      changes,
+    );
     const plan = markDuplicate(settleAdoptedObjects(settleUnlistedEntries(withoutGuesses, sides, changes), sides));
     const mayBeOld = listFindings([plan]).some((finding) => finding.severity === "error" || mayBePreexisting(finding));
     const basePlan = mayBeOld ? await planBase() : undefined;
@@ -242,6 +249,7 @@ export function createBaseComparison(
   return {
     planFormerUnit,
     deletions: createBaseDeletions(sides, changes, findClusterView !== undefined),
+    hasChangedInputs: (unit) => affectedIds.has(unit.id) && changes.findChangedSetting(unit) === undefined,
     async listEditedObjects(unit) {
       const versions = await records.findVersions(unit);
       return versions && new Set(versions.differences.keys());

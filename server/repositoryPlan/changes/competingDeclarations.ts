@@ -20,7 +20,7 @@ export interface Declaration {
  * Returns a function that lists a unit's own declaration, and then its competitors: they have its name, its cluster and
  * its sources.
  */
-export function createCompetitorLister(
+export function createDuplicateLister(
   tree: UnitTree,
   root: string,
 ): (unit: ApplyUnit) => readonly [Declaration, ...Declaration[]] {

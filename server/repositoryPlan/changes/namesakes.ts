@@ -113,7 +113,7 @@ function isOutermost({ catalog }: UnitTree, { id, parent, declaredAt }: ApplyUni
 }
 
 /** The fields of a deployer object's spec that say when and how it applies, and not what. */
-const scheduleFields: ReadonlySet<string> = new Set([
+export const scheduleFields: ReadonlySet<string> = new Set([
   ...["project", "syncPolicy", "ignoreDifferences", "info", "revisionHistoryLimit"],
   ...["interval", "retryInterval", "timeout", "dependsOn", "wait", "healthChecks", "prune"],
 ]);

@@ -46,7 +46,7 @@ export interface ReachSearch {
   listChanges(declaration: ApplyDeclaration): Promise<readonly string[]>;
 }
 
-export const workflowPattern: RegExp = /^\.github\/workflows\/[^/]+\.ya?ml$/;
+const workflowPattern = /^\.github\/workflows\/[^/]+\.ya?ml$/;
 const jsonnetImportPattern = /\bimport(?:str|bin)?\s{0,99}@?["']([^"'\n]{1,500})["']/g;
 const wordSeparator = /[^\w./@+-]+/;
 /** A reader that names more files than this reaches the whole repository. */
@@ -232,7 +232,7 @@ const listFolders = memoize(
  * Whether adding or deleting the file also adds or deletes its folder. Git has no empty folders, whatever the working
  * tree keeps.
  */
-export async function changesFolders({ files }: UnitTree, revision: Revision, file: string): Promise<boolean> {
+async function changesFolders({ files }: UnitTree, revision: Revision, file: string): Promise<boolean> {
   const { root } = revision;
   if (await pathExists(file)) return !(await pathExists(toMountPath(revision, path.dirname(file))));
   const names = await (await files.index.getRepository(path.join(root, ".git"))).listAllFiles();

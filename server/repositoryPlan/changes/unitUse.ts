@@ -9,7 +9,7 @@ import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { FileClosure, Sides } from "./changedInputs.ts";
 import {
-  createCompetitorLister,
+  createDuplicateLister,
   type Declaration,
   isAppliedByDeployer,
   listDeclarationAppliers,
@@ -31,7 +31,7 @@ export type UnitUse =
    * The repository has deployers, but none of them reads the unit. Either a recursive search found the unit outside the
    * deployers' folders, or the change puts the unit's deployer object where no deployer applies it.
    */
-  | "unread"
+  | "undeployed"
   /** The unit only looks new, because the change removes the deployer or kustomization that applied or disabled it. */
   | "abandoned";
 
@@ -64,8 +64,8 @@ export function createUnitUses(
 ): UnitUses {
   const { head, base, revision } = sides;
   const usesById = new Map<string, UnitUse>();
-  const listHeadCompetitors = createCompetitorLister(head, revision.root);
-  const listBaseCompetitors = createCompetitorLister(base, revision.folder);
+  const listHeadDuplicates = createDuplicateLister(head, revision.root);
+  const listBaseDuplicates = createDuplicateLister(base, revision.folder);
 
   function getUse(unit: ApplyUnit): UnitUse {
     return getOrCompute(usesById, unit.id, () => {
@@ -86,7 +86,7 @@ export function createUnitUses(
       inputs.some(({ path, isNamed, isInNamedFolder }) => !path || isNamed || isInNamedFolder)
     )
       return "applied";
-    return inputs.some(({ path = "" }) => declaresUnitInUse(path)) ? "byHand" : "unread";
+    return inputs.some(({ path = "" }) => declaresUnitInUse(path)) ? "byHand" : "undeployed";
   }
 
   function declaresUnitInUse(file: string): boolean {
@@ -116,13 +116,13 @@ export function createUnitUses(
     if (former === undefined && isAbandonedDeployer(unit)) return "abandoned";
     if (isAppliedByDeployer(head, unit)) {
       const parentUse = unit.parent?.deployer && getUse(unit.parent);
-      return parentUse === "superseded" || (parentUse === "unread" && former === undefined) ? parentUse : "applied";
+      return parentUse === "superseded" || (parentUse === "undeployed" && former === undefined) ? parentUse : "applied";
     }
     if (former === undefined && (hasLeftDeployer(unit) || isLeftOutOfSource(head, unit.declaredAt.file)))
-      return "unread";
+      return "undeployed";
     // Check the competing declarations in the base too. The change may have moved the declaration that is in use, so
     // that it is no longer a competitor of this copy in the head.
-    return isOutranked(listHeadCompetitors(unit)) || (former !== undefined && isOutranked(listBaseCompetitors(former)))
+    return isOutranked(listHeadDuplicates(unit)) || (former !== undefined && isOutranked(listBaseDuplicates(former)))
       ? "superseded"
       : "byHand";
   }
@@ -195,7 +195,7 @@ export function createUnitUses(
             other.declaredAt.file === declaredAt.file &&
             getClusterIdentity(other) === getClusterIdentity(unit),
         );
-    const [first] = listHeadCompetitors(unit).toSorted(
+    const [first] = listHeadDuplicates(unit).toSorted(
       (a, b) => rankDeclaration(b) - rankDeclaration(a) || (a.unit.id < b.unit.id ? -1 : 1),
     );
     return first?.unit === unit ? undefined : first?.unit;

@@ -12,7 +12,7 @@ import type {
   UnitFilter,
 } from "../../applyPlan/types/public.ts";
 import type { Workspace } from "../../desiredState/catalog/public.ts";
-import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
+import type { ApplyUnit, ObjectId } from "../../desiredState/deployers/public.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import type { CommitView } from "../../io/files/public.ts";
 import type { ChangeSinceBase } from "../causes/findCause.ts";
@@ -20,9 +20,9 @@ import { createCauseLocator } from "../causes/locateCauses.ts";
 import { findAffectedUnits } from "../changes/affectedUnits.ts";
 import { type BaseComparison, createBaseComparison } from "../changes/againstBase.ts";
 import { confirmDataKinds } from "../changes/dataKinds.ts";
-import { isOutOfReach } from "../changes/outOfReach.ts";
 import { createCommit } from "../ordering/commit.ts";
 import type { CommitUnit } from "../ordering/model.ts";
+import { getControllerId } from "../ordering/unitOrder.ts";
 import { createEnvironmentLabeler } from "../placement/lookAlikes.ts";
 import { narrowByCluster } from "../placement/narrowByCluster.ts";
 import { createUnitPlacer, type PlanInCluster } from "../placement/placeUnits.ts";
@@ -41,6 +41,7 @@ import { mapUnits, maxUnitsAtOnce } from "./concurrency.ts";
 import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import { createReferenceContext } from "./referenceContext.ts";
+import { addUnrenderedDeletions, listRedefinedObjects } from "./unrenderedDeletions.ts";
 
 /** The view for a unit outside the run, which is predicted only to resolve references to and from its objects. */
 const otherUnitView: CommitView = { isProbe: true };
@@ -142,15 +143,6 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
 
   return {
     async findUnits(namedInputs, { only, whole = false, base, shard, accepted = [] } = {}) {
-      // Only the command line (`flags`) stops early. The editor needs the indexes of base and head for the next edit
-      // anyway.
-      if (
-        flags &&
-        base?.keepsUnaffected === false &&
-        only === undefined &&
-        (await isOutOfReach(planner, base.revision, namedInputs))
-      )
-        return [];
       if (base !== undefined) formerTexts = readFormerTexts(base.revision);
       const inputSelections = await planner.selectUnits(namedInputs, only, base?.isSimulated);
       if (base !== undefined) prefetchChangedUnit(planner, inputSelections, new Set(base.revision.changedFiles));
@@ -191,6 +183,25 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       const checkSharedCreations = createDuplicateCreationCheck(planner.getRuleConfig);
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
       const locateCauses = createCauseLocator(planner, change, !flags);
+      const redefinedIds = new Set<ObjectId>();
+      /** Whether a unit's inputs change what it deploys to a real cluster, which shows even without its rendering. */
+      function hasChangedInputs(run: PredictedUnit): boolean {
+        const unit = run.unrenderedUnit ?? run.unit;
+        const isRedefined = unit.deployer !== undefined && redefinedIds.has(getControllerId({ ...run, unit }));
+        return findClusterView === undefined && (isRedefined || baseComparison?.hasChangedInputs(run.unit) === true);
+      }
+      /** Completes a unit's table of deletions with what its own prediction could not know. */
+      async function completeDeletions(run: PredictedUnit, runs: readonly PredictedUnit[]): Promise<PredictedUnit> {
+        const { id, deployer } = run.unit;
+        // Whoever names a release without a base revision is about to upgrade it.
+        const isUpgraded = change === undefined && deployer === undefined && selectionsByUnitId.get(id)?.isRequested;
+        const isChanged = hasChangedInputs(run) || (run.unrenderedUnit && isUpgraded);
+        const own = isChanged ? await addUnrenderedDeletions(planner, run, planOptions) : run;
+        const hasStates = planOptions.states === true;
+        const completed = (await baseComparison?.deletions.addTo(own, runs, { hasStates })) ?? own;
+        const unknownDeletions = completed.unknownDeletions?.map((unknown) => ({ ...unknown, isSignOfChange: true }));
+        return isChanged && unknownDeletions ? { ...completed, unknownDeletions } : completed;
+      }
       async function* finish(predictedRun: PredictedUnit, runs: readonly PredictedUnit[] = []): AsyncIterable<Plan> {
         const { unit } = predictedRun;
         if (isForOtherCluster(predictedRun) && isReported(unit.id) && isOtherClusterInScope(unit)) {
@@ -198,7 +209,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
           if (deletions !== undefined) yield* finish(deletions);
         }
         const hasStates = planOptions.states === true;
-        const run = (await baseComparison?.deletions.addTo(predictedRun, runs, { hasStates })) ?? predictedRun;
+        const run = await completeDeletions(predictedRun, runs);
         const environment = nameEnvironment(run.unit);
         const plan = checkSharedCreations({ ...toPlan(await locateCauses(run)), ...(environment && { environment }) });
         if (!isReported(plan.unit.id) || (onlyUnitId ?? plan.unit.id) !== plan.unit.id) return;
@@ -259,6 +270,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
             for (const { id } of [...newChildren, ...generated.map((plan) => plan.unit)]) contextIds.add(id);
           totalCount += newChildren.length;
           onProgress?.(++doneCount, totalCount);
+          for (const id of listRedefinedObjects(prediction)) redefinedIds.add(id);
           if (selection.isWhole) completeIds.add(unit.id);
           if (findClusterView !== undefined && !affectedIds?.has(unit.id)) {
             const ownRun = commit.addUnaffected(prediction);

@@ -388,7 +388,14 @@ async function planUnrenderableUnit(
     if (text !== undefined) textsByPath.set(file, text);
   }
   return {
-    plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) },
+    plan: {
+      ...plan,
+      findings,
+      gaps,
+      leftOut,
+      unrenderedUnit: renderedUnit.unit,
+      texts: createSourceTexts(textsByPath, plan.objects),
+    },
     childUnits,
   };
 }
@@ -423,7 +430,7 @@ function isNamedUnit({ unit: { source }, inputs, isRequested }: UnitSelection): 
 }
 
 /** `releaseReads` is undefined if the session has its releases already. */
-async function planAfterClusterReads(
+export async function planAfterClusterReads(
   session: PlanningSession,
   unit: ApplyUnit,
   uris: readonly string[],

@@ -7,7 +7,7 @@ import { isUnitFailure } from "../../applyPlan/plan/public.ts";
 import type { Gap, Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { undeployedFile } from "../../checks/rules/public.ts";
 import type { UnitUse } from "../changes/unitUse.ts";
-import { explainDoubt, hasKnownManager } from "./unreadChanges.ts";
+import { explainDoubt, hasKnownManager } from "./undeployedChanges.ts";
 
 export interface DoubtContext {
   readonly use: UnitUse;
@@ -19,9 +19,9 @@ export interface DoubtContext {
 }
 
 /**
- * Puts failing objects out of scope if nothing is known to apply them: all objects of a superseded or unread deployer
+ * Puts failing objects out of scope if nothing is known to apply them: all objects of a superseded or undeployed deployer
  * object, manifests that a deployer's source leaves out, and objects that no deployer reads and the change does not
- * touch. A syntax error in an unread, unchanged manifest becomes a gap.
+ * touch. A syntax error in an undeployed, unchanged manifest becomes a gap.
  */
 export function settleObjectFailures(
   plan: PredictedUnit,
@@ -29,7 +29,7 @@ export function settleObjectFailures(
 ): PredictedUnit {
   const { unit, objects, leftOut } = plan;
   const isPlain = unit.source.kind === "files";
-  if (!(use === "superseded" || use === "unread" || (use === "byHand" && isPlain))) return plan;
+  if (!(use === "superseded" || use === "undeployed" || (use === "byHand" && isPlain))) return plan;
   function settle(planned: PlannedObject): PlannedObject {
     if (planned.action !== "fail") return planned;
     const { states: _, ...withoutStates } = planned;
@@ -61,7 +61,7 @@ export function settleObjectFailures(
 }
 
 /**
- * Turns the failure of a whole unit into a warning and a gap if its deployer object is superseded, unread or a
+ * Turns the failure of a whole unit into a warning and a gap if its deployer object is superseded, undeployed or a
  * leftover. A deployer object is a leftover if no deployer applies it, the change does not edit it, and it had the same
  * error in the base.
  */
@@ -75,7 +75,7 @@ export function settleUnitFailures(
   const isLeftover = (failure: PlanFinding): boolean =>
     use === "byHand" && oldErrors.has(failure) && failure.file === declaredAt.file && !isChanged(failure.file);
   const isInDoubt = (failure: PlanFinding): boolean =>
-    failure.verdict === "fails" && (use === "superseded" || use === "unread" || isLeftover(failure));
+    failure.verdict === "fails" && (use === "superseded" || use === "undeployed" || isLeftover(failure));
   if (deployer === undefined || failures.length === 0 || !failures.every(isInDoubt)) return plan;
   const nextStep = "Correct it if it is applied, and otherwise delete it";
   const { decision: _, ...undecided } = plan;

@@ -11,7 +11,7 @@ import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
-import { explainDoubt } from "./unreadChanges.ts";
+import { explainDoubt } from "./undeployedChanges.ts";
 
 export function settleUnlistedEntries(plan: Plan, sides: Sides, { uses }: UnitChanges): Plan {
   const { unit, objects } = plan;

@@ -87,6 +87,29 @@ async function deployByFlux({ cluster, programs, repository, namespace }: Place)
   return "-R -f apps";
 }
 
+/** The real Helm installs the release, and the HelmRelease gets the status that helm-controller would leave. */
+async function deployByHelmRelease(place: Place): Promise<string> {
+  const { cluster, repository, namespace } = place;
+  const sourceRef = { kind: "GitRepository", name: "flux-system" };
+  const release = {
+    apiVersion: "helm.toolkit.fluxcd.io/v2",
+    kind: "HelmRelease",
+    metadata: { name: "shop", namespace },
+    spec: { interval: "10m", chart: { spec: { chart: "./shop", sourceRef } } },
+  };
+  repository.write("flux/shop.yaml", JSON.stringify(release, undefined, 2));
+  await deployChart(place, "helm3");
+  const ids = ["settings__ConfigMap", "uploads__PersistentVolumeClaim"];
+  const status = {
+    storageNamespace: namespace,
+    history: [{ name: "shop", namespace, version: 1, status: "deployed", chartName: "shop", chartVersion: "1.0.0" }],
+    inventory: { entries: ids.map((id) => ({ id: `${namespace}_${id}`, v: "v1" })) },
+  };
+  await cluster.create({ ...release, status });
+  repository.write("shop/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.1\n");
+  return "-R -f flux";
+}
+
 async function deployByArgo({ cluster, programs, repository, namespace }: Place): Promise<string> {
   const repoURL = "https://git.example.test/shop.git";
   const application = {
@@ -169,13 +192,29 @@ export const applyCases: readonly ApplyCase[] = [
   },
   { name: "Flux", hotfixCode: "takes-over", deletesClaim: true, deploy: deployByFlux },
   { name: "Argo CD", hotfixCode: "edited-by-hand", deletesClaim: true, deploy: deployByArgo },
+  { name: "a HelmRelease", hotfixCode: "edited-by-hand", deletesClaim: true, deploy: deployByHelmRelease },
 ];
+
+const helmReleaseDefinition = `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: helmreleases.helm.toolkit.fluxcd.io}
+spec:
+  group: helm.toolkit.fluxcd.io
+  scope: Namespaced
+  names: {kind: HelmRelease, plural: helmreleases}
+  versions:
+    - name: v2
+      served: true
+      storage: true
+      schema:
+        openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}
+`;
 
 export async function defineControllerKinds(cluster: ClusterClient): Promise<void> {
   const definitions = parseAllDocuments(installedText()).filter((document) =>
     ["Application", "Kustomization"].includes(String(document.getIn(["spec", "names", "kind"]))),
   );
-  await Promise.all(definitions.map((definition) => define(cluster, String(definition))));
+  await Promise.all([...definitions, helmReleaseDefinition].map((definition) => define(cluster, String(definition))));
 }
 
 /** `built` is the folder with Helm, and with the program that applies as Flux does. */

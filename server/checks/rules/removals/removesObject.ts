@@ -45,6 +45,10 @@ import { describeK3sStorageLoss } from "./k3sStorage.ts";
  * deletions were not checked. A generated ConfigMap or Secret that only gets another hash is listed in the plan,
  * without a finding, unless the old one keeps an Application OutOfSync.
  *
+ * If a part of the unit was not rendered, or Helm's stored values were not read, an object with data that the rendering
+ * lacks is reported as "may", unless the apply changes nothing. Use `--fetch` or `--read-release` to find out, or accept
+ * the cause with `--out-of-scope`.
+ *
  * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to
  * it.
  *

@@ -17,7 +17,6 @@ import { listApplicationPatterns, listSetPatterns } from "./pathPatterns.ts";
 import { getProjectName } from "./project.ts";
 import { expandApplicationSet } from "./sets/applicationSet.ts";
 import { locateRejection } from "./sets/setRejection.ts";
-import { mayMatchFile } from "./sets/writtenPatterns.ts";
 import { findWrittenSyncLimits, readBuildSettings } from "./sources/buildSettings.ts";
 import { renderApplication } from "./sources/renderApplication.ts";
 import { detectSourceType, isRegistrySource, listSources } from "./sources/source.ts";
@@ -31,7 +30,6 @@ export const applicationDiscovery: UnitDiscovery = {
     / apiVersion: argoproj\.io|\b(?:name|chart)"?: ?["']?(?:[\w-]{1,63}\/)?argocd-apps\b/.test(text),
   readSettings: readBuildSettings,
   readsOtherFiles: (_text, file) => path.basename(file).startsWith(".argocd-source"),
-  mayComeAcross: mayMatchFile,
   canRender: ({ tool }) => tool === "argo",
 
   async readDeclaredApplies(value, _file, repository) {

@@ -110,6 +110,11 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
       protection: suspension,
     },
     managedObjectKeys: readSameClusterInventory(owner),
+    // Older versions of helm-controller keep no inventory.
+    claimNamespace:
+      valueAt(owner, "status", "inventory") === undefined && valueAt(owner, "spec", "kubeConfig") === undefined
+        ? (stringAt(owner, "spec", "targetNamespace") ?? stringAt(owner, "metadata", "namespace"))
+        : undefined,
     ignoresTracking: true,
     // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not
     // deleted.

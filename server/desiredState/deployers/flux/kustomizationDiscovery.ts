@@ -37,7 +37,6 @@ export const kustomizationDiscovery: UnitDiscovery = {
     (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
   isSettingsFile: (name) => name === ".sourceignore",
   // If a folder has no kustomization.yaml, Flux treats every YAML file below it as a manifest.
-  mayComeAcross: (text, name) => /\.ya?ml$/.test(name) && mentionsFlux(text),
   canRender: ({ value }) => isKustomization(value),
 
   async readDeclaredApplies(value, _file, repository) {

@@ -17,8 +17,8 @@ export interface DisablingChartValue extends FileRange {
    * secret: for the condition `if not .Values.password`, it is the password.
    */
   readonly causeValue: "empty" | "set";
-  /** Whether the value is the chart's own, which neither a values file nor a flag sets. */
-  readonly isDefault: boolean;
+  /** Whether a template could give the object its name, and only the chart's own default switches that template off. */
+  readonly isOffByDefault: boolean;
 }
 
 /**
@@ -36,6 +36,8 @@ interface ConditionalTemplate {
   readonly kind: string | undefined;
   /** Words that are likely to be in the object's name. */
   readonly nameWords: readonly string[];
+  /** The object's name as the template writes it; undefined for a subchart. */
+  readonly writtenName?: string;
   readonly conditions: readonly TemplateCondition[];
 }
 
@@ -90,7 +92,8 @@ export function createDisablingValueFinder(
         0,
       );
       const isMatch = guard.kind === undefined ? nameScore > 0 : guard.kind === kind;
-      return isMatch ? { ...guard.cause, score: 2 * nameScore + Number(guard.cause.isOverride) } : [];
+      const isOffByDefault = !guard.cause.isOverride && mayRenderName(guard, name);
+      return isMatch ? { ...guard.cause, isOffByDefault, score: 2 * nameScore + Number(guard.cause.isOverride) } : [];
     });
     const [bestCause, ...otherCauses] = scoredCauses.sort((a, b) => b.score - a.score);
     const isTied = otherCauses.some(
@@ -103,9 +106,17 @@ export function createDisablingValueFinder(
           file: bestCause.file,
           range: bestCause.range,
           causeValue: bestCause.causeValue,
-          isDefault: !bestCause.isOverride,
+          isOffByDefault: bestCause.isOffByDefault,
         };
   };
+}
+
+/** Compares the fixed text before the first action and after the last. */
+function mayRenderName({ writtenName }: ConditionalTemplate, name: string): boolean {
+  if (writtenName === undefined) return true;
+  const [start = "", ...rest] = writtenName.split(/\{\{[^{}]*\}\}/).map((text) => text.replace(/#.*|[^\w.-]/g, ""));
+  const end = rest.at(-1);
+  return end === undefined ? name === start : name.startsWith(start) && name.endsWith(end);
 }
 
 const maxGuards = 1_000;
@@ -125,6 +136,7 @@ function readConditionalTemplates(file: string, text: string): readonly Conditio
       const name = /name:(.{0,200})/.exec(text.slice(match.index, match.index + 500))?.[1] ?? "";
       guards.push({
         kind,
+        writtenName: name,
         nameWords: splitWords(`${file} ${name}`),
         conditions: openBlockConditions.slice(0, maxDepth).flat(),
       });

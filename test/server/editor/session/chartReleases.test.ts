@@ -61,6 +61,16 @@ test("each values file shows its own release, and the chart has a lens for each"
   expect((await fixture.session.getDiagnostics(prod))[0]?.related[0]?.uri).toMatch(/templates\/web\.yaml$/);
 });
 
+test("a release's lens names a loss of data that is in no Git change", async () => {
+  const claim = live("dev", "green")
+    .replace("ConfigMap", "PersistentVolumeClaim")
+    .replace(/^data: .*/m, "spec: {}");
+  const { session } = await start([dev], { "live/claim.yaml": claim });
+  expect(await session.getLenses(dev)).toMatchObject([
+    { title: expect.stringContaining("Data loss: PVC dev/web"), isDestructive: true },
+  ]);
+});
+
 test("findings move when a release gets other values", async () => {
   const fixture = await start([prod, dev], { ".field-ownership.yaml": `paths:\n${entry("prod")}` });
   fixture.write(".field-ownership.yaml", `paths:\n${entry("prod", "dev")}`);

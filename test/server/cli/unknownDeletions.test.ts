@@ -1,0 +1,96 @@
+/**
+ * An object with data whose fate is unknown is named, and fails an apply that changes something. The cluster's objects
+ * were recorded from Flux.
+ *
+ * @module-tag kubectl
+ */
+import { describe, expect, test } from "vitest";
+import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
+import { cli } from "../../support/cli.ts";
+import {
+  appliedByFlux,
+  claim,
+  clusterWith,
+  fluxKustomization,
+  type Manifest,
+  toYaml,
+} from "../../support/environments.ts";
+import { checkFleet, type Edits } from "../../support/fleet.ts";
+import { createHistory, type Tree } from "../../support/reviewedHistory.ts";
+
+function listLosses(stdout: string): readonly unknown[] {
+  const { findings }: JsonReport = JSON.parse(stdout);
+  return findings.filter(({ dataLoss }) => dataLoss).map(({ object }) => object?.name);
+}
+
+describe("a PVC of the inventory that only a remote base can define", () => {
+  const settings = (level: string): Manifest => ({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "settings", namespace: "shop" },
+    data: { level },
+  });
+  const unit = fluxKustomization("db", "./db");
+  const kustomize = (version: string): string =>
+    toYaml({ resources: ["settings.yaml", `https://git.example.com/other/base?ref=${version}`] });
+  const tree = {
+    "cluster/db.yaml": toYaml(unit),
+    "db/kustomization.yaml": kustomize("v1"),
+    "db/settings.yaml": toYaml(settings("info")),
+  };
+  const entries = ["shop_settings__ConfigMap", "shop_data__PersistentVolumeClaim"].map((id) => ({ id, v: "v1" }));
+  const liveObjects = [
+    { ...unit, status: { inventory: { entries } } },
+    appliedByFlux(settings("info"), "db"),
+    appliedByFlux(claim("fast"), "db"),
+  ];
+  const edit = { "db/settings.yaml": toYaml(settings("debug")) };
+
+  test.for<[string, Tree, string, readonly string[]]>([
+    ["is quiet while nothing changes", {}, "", []],
+    ["is named if the apply changes something", edit, "", ["data"]],
+    ["is accepted by its cause", edit, " --out-of-scope not-fetched", []],
+    ["is accepted by its kind", edit, " --out-of-scope PersistentVolumeClaim", []],
+    ["stays if the base revision shows that only a manifest changes", edit, " --changed-since HEAD", []],
+    [
+      "is named if the remote base changes",
+      { "db/kustomization.yaml": kustomize("v2") },
+      " --changed-since HEAD",
+      ["data"],
+    ],
+  ])("%s", async ([, change, flags, losses]) => {
+    const { code, stdout } = await cli(`check -R -f db --fail-on data-loss -o json${flags}`, {
+      cwd: createHistory(tree, change).root,
+      client: clusterWith({ objects: liveObjects }),
+      variables: { PATH: process.env.PATH ?? "" },
+    });
+    expect([code, listLosses(stdout)]).toEqual([losses.length, losses]);
+  });
+});
+
+describe("the PVC of a HelmRelease whose chart cannot be rendered", () => {
+  const releaseFile = "apps/base/shop/release.yaml";
+  const storageOption = "  storageNamespace: flux-system\n";
+
+  test.for<[string, Edits, readonly string[]]>([
+    ["is quiet while the release stays as it is", { [releaseFile]: [storageOption, ""] }, []],
+    ["is quiet if only its interval changes", { [releaseFile]: [`10h\n${storageOption}`, "1h\n"] }, []],
+    [
+      "is named if its values change",
+      { [releaseFile]: [/ {2}storageNamespace.*?\n(.*)1\.0\.1/s, "$11.0.2"] },
+      ["data"],
+    ],
+  ])("%s", async ([, edits, losses]) => {
+    const { run } = await checkFleet("release-reinstall", edits);
+    const { code, stdout } = await run("check --fail-on data-loss -o json");
+    expect([code, listLosses(stdout)]).toEqual([losses.length, losses]);
+  });
+
+  test("is found by its labels if the release is removed, and has no inventory", async () => {
+    const { report } = await checkFleet("release-reinstall", {
+      [releaseFile]: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: other}\n",
+      "live.yaml": [/ {4}inventory:\n {6}entries:\n {6}- id: shop_data__.*?(?= {4}lastAttemptedConfigDigest)/s, ""],
+    });
+    expect(listLosses(JSON.stringify(report))).toEqual(["data"]);
+  });
+});
