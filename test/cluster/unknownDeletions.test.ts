@@ -104,9 +104,10 @@ test("the editor lists a PVC once for a user who may read one of two releases", 
   rmSync(path.join(repository.root, claimFile));
   vi.stubEnv("KUBECTL_OWNERSHIP_HELM", path.join(inject("deployers"), "helm4"));
   onTestFinished(() => void vi.unstubAllEnvs());
-  const { viewWith, getStatus } = await editRepository(repository, {
+  const { viewWith, getStatus, open } = await editRepository(repository, {
     settings: { cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, context: "nobody" } },
   });
+  await open("chart/values.yaml");
   const view = await viewWith(/ata loss/);
   expect(view.match(/^ *(?:delete|notChecked) \S*uploads/gm), view).toHaveLength(2);
   expect((await getStatus("chart/values.yaml"))?.text).not.toContain("no cluster");

@@ -17,7 +17,7 @@ export interface Declaration {
 }
 
 /**
- * Returns a function that lists a unit's own declaration, and then its competitors: they have its name, its cluster and
+ * Returns a function that lists a unit's own declaration, and then its duplicates: they have its name, its cluster and
  * its sources.
  */
 export function createDuplicateLister(
@@ -35,7 +35,7 @@ export function createDuplicateLister(
   });
   return (unit) => {
     const own = describe(unit);
-    // If a deployer applies this declaration, it is the one in the cluster, and so has no competitors.
+    // If a deployer applies this declaration, it is the one in the cluster, and so has no duplicates.
     if (unit.deployer === undefined || own.isDeployed) return [own];
     const identity = identify(unit);
     const namesakes = tree.catalog

@@ -121,7 +121,7 @@ export function createUnitUses(
     if (former === undefined && (hasLeftDeployer(unit) || isLeftOutOfSource(head, unit.declaredAt.file)))
       return "undeployed";
     // Check the competing declarations in the base too. The change may have moved the declaration that is in use, so
-    // that it is no longer a competitor of this copy in the head.
+    // that it is no longer a duplicate of this copy in the head.
     return isOutranked(listHeadDuplicates(unit)) || (former !== undefined && isOutranked(listBaseDuplicates(former)))
       ? "superseded"
       : "byHand";
@@ -164,19 +164,16 @@ export function createUnitUses(
   }
 
   /**
-   * Whether a competitor is more likely to be the declaration in the cluster. At equal rank, the one that the change
-   * edits wins. A competitor whose file is deleted does not count.
+   * Whether a duplicate is more likely to be the declaration in the cluster. At equal rank, the one that the change
+   * edits wins. A duplicate whose file is deleted does not count.
    */
-  function isOutranked([own, ...competitors]: readonly [Declaration, ...Declaration[]]): boolean {
+  function isOutranked([own, ...duplicates]: readonly [Declaration, ...Declaration[]]): boolean {
     const getFile = ({ unit }: Declaration): string => toWorkingTreePath(revision, unit.declaredAt.file);
     const isEdited = (declaration: Declaration): boolean => revision.changedFiles.includes(getFile(declaration));
-    const remaining = competitors.filter(
-      (competitor) => head.files.index.findDeclaredIn(getFile(competitor)).length > 0,
-    );
+    const remaining = duplicates.filter((duplicate) => head.files.index.findDeclaredIn(getFile(duplicate)).length > 0);
     return remaining.some(
-      (competitor) =>
-        (rankDeclaration(competitor) - rankDeclaration(own) || Number(isEdited(competitor)) - Number(isEdited(own))) >
-        0,
+      (duplicate) =>
+        (rankDeclaration(duplicate) - rankDeclaration(own) || Number(isEdited(duplicate)) - Number(isEdited(own))) > 0,
     );
   }
 

@@ -9,7 +9,8 @@ import type { Plan, PlanOptions, PredictedUnit } from "../../applyPlan/types/pub
 import { staysAsLive } from "../../checks/rules/public.ts";
 import { getObjectId, getToolProfile, type ObjectId } from "../../desiredState/deployers/public.ts";
 import { scheduleFields } from "../changes/namesakes.ts";
-import { type Planner, planAfterClusterReads, withSession } from "./planSelection.ts";
+import { withSession } from "./keptSessions.ts";
+import { type Planner, planAfterClusterReads } from "./planSelection.ts";
 import { createHelmReleaseReader } from "./releaseReads.ts";
 
 const schedulePaths = [...scheduleFields].map((field) => fieldPath("spec", field));
@@ -36,7 +37,8 @@ export async function addUnrenderedDeletions(
   const options = { readReleases, ...(signal && { signal }) };
   const releaseReads = createHelmReleaseReader(planner, unit, options);
   const rendered = await planner.render(unit, { trace: "objects", ...releaseReads.renderContext });
-  const plan = await withSession(planner.openSession(rendered, options), [], options, (session) => {
+  const request = { unit, options, inputs: [], open: () => planner.openSession(rendered, options) };
+  const plan = await withSession(undefined, request, (session) => {
     const uris = [session.openRenderedUnit(rendered, () => true)];
     return planAfterClusterReads(session, unit, uris, options, releaseReads, rendered.release);
   });
