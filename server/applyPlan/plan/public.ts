@@ -1,6 +1,7 @@
 /** What other groups may use of this folder: assembling, summarizing and wording plans. */
 
 export { type ApplyVerdict, countDeletionGaps, countOtherErrors, getRunVerdict, getVerdict } from "./applyVerdict.ts";
+export type { DataLoss } from "./dataLoss.ts";
 export {
   type DataLoss,
   describeDataLoss,
@@ -55,6 +56,7 @@ export { toPlan } from "./toPlan.ts";
 export { describeUnansweredList } from "./unansweredList.ts";
 export { formatUnitCounts } from "./unitCounts.ts";
 export { getReferentId, mayBreakOwnReference, satisfies } from "./unitLinks.ts";
+export { describeUnknownDeletion, toUnknownDeletion } from "./unknownDeletions.ts";
 export {
   appendVerdict,
   applierQuestion,

@@ -59,7 +59,9 @@ export function createUnitSession(options: SessionOptions): UnitSession {
       for (const listener of revisionListeners) listener();
     },
   });
-  const dependencies = createSnapshotDependencies(sessionSources, (file, deployer) => builds.appliedBy(file, deployer));
+  const dependencies = createSnapshotDependencies(sessionSources, (file, deployer) =>
+    builds.renderAvailableParts(file, deployer),
+  );
   const dryRunFacts = shareDryRunFacts(dependencies.dryRunFacts, sessionSources, options.sharedDryRuns);
   const sources = { ...dependencies, dryRunFacts };
   const { files: disk, targets, openFiles, clusters, live, kinds, crds, inventories, objectLists } = sources;

@@ -9,6 +9,7 @@ import { isForOtherCluster, losesData } from "../../applyPlan/plan/public.ts";
 import type { Plan, PlannedObject, SourceTexts } from "../../applyPlan/types/public.ts";
 import { getObjectId, type ObjectId } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { getObjectIdInPlan } from "../../repositoryPlan/planner/public.ts";
 
 /**
  * The part of a unit's plan against the base revision that is added to its plan against the cluster. "whole" takes the
@@ -16,7 +17,11 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
  */
 export type Supplement = "whole" | ReadonlySet<ObjectId>;
 
-const identify = ({ object }: PlannedObject): ObjectId => getObjectId(object);
+/** A chart may leave out the namespace, which only the cluster's answer then has. */
+const identifyIn =
+  (plan: Plan) =>
+  (planned: PlannedObject): ObjectId =>
+    getObjectIdInPlan(plan, planned);
 const isChecked = ({ notChecked }: PlannedObject): boolean => notChecked === undefined;
 
 export function hasCheckedObject({ objects }: Plan): boolean {
@@ -46,10 +51,12 @@ export function findSupplements(
   isAbsent: (key: ObjectKey) => boolean,
 ): ReadonlyMap<string, Supplement> {
   const livePlansById = new Map(livePlans.map((plan) => [plan.unit.id, plan]));
-  const checkedIds = new Set(livePlans.flatMap(({ objects }) => objects.filter(isChecked).map(identify)));
-  const isUnseen = (planned: PlannedObject): boolean => !checkedIds.has(identify(planned)) && !isAbsent(planned.object);
+  const checkedIds = new Set(livePlans.flatMap((plan) => plan.objects.filter(isChecked).map(identifyIn(plan))));
 
   function findSupplement(basePlan: Plan): Supplement | undefined {
+    const identify = identifyIn(basePlan);
+    const isUnseen = (planned: PlannedObject): boolean =>
+      !checkedIds.has(identify(planned)) && !isAbsent(planned.object);
     const livePlan = livePlansById.get(basePlan.unit.id);
     if (livePlan !== undefined && !mayHideChange(livePlan)) return undefined;
     if (livePlan !== undefined && isUnanswered(livePlan)) return "whole";
@@ -92,7 +99,7 @@ function listLosses({ objects }: Plan): readonly (readonly [PlannedObject, ...Pl
   return objects
     .filter(({ findings }) => findings.some(losesData))
     .map((planned) => {
-      const predecessor = predecessorsById.get(identify(planned));
+      const predecessor = predecessorsById.get(getObjectId(planned.object));
       return predecessor === undefined ? [planned] : [predecessor, planned];
     });
 }
@@ -121,7 +128,7 @@ export function addSupplements(
 }
 
 function addLosses(livePlan: Plan, basePlan: Plan, lostIds: ReadonlySet<ObjectId>): Plan {
-  const isLost = (planned: PlannedObject): boolean => lostIds.has(identify(planned));
+  const isLost = (planned: PlannedObject): boolean => lostIds.has(getObjectIdInPlan(basePlan, planned));
   return {
     ...livePlan,
     objects: [...livePlan.objects.filter((planned) => !isLost(planned)), ...basePlan.objects.filter(isLost)],

@@ -19,6 +19,7 @@ import {
   selectChangedApply,
 } from "../views/changes/ownProblems.ts";
 import { shortenPaths } from "../views/shortPaths.ts";
+import { isComparedWithBase } from "../views/unitTree.ts";
 import { appendUnsaved, describePlanStatus, needsUnitName, rankIcon } from "./statusItem.ts";
 
 export const checkingStatus: StatusBarState = {
@@ -135,9 +136,12 @@ function describeChangeStatus(
   if (uncheckedCount > 0) textParts.push(`${uncheckedCount} not checked`);
   const tooltipLines = [first.tooltip, ...further.slice(0, 3).map(({ text }) => text)];
   const simulated = changes.comparisons.find(({ isSimulated }) => isSimulated);
-  if (simulated !== undefined) {
+  // A cluster may refuse one unit and answer for another.
+  const isReadFromCluster = ({ objects }: Plan): boolean =>
+    objects.some(({ live }) => live?.state === "live") && !objects.some(isComparedWithBase);
+  if (simulated !== undefined && !plans.every(isReadFromCluster)) {
     const { ref, clusterProblem } = simulated;
-    if (clusterProblem !== undefined) textParts.push("no cluster");
+    if (clusterProblem !== undefined) textParts.push(plans.some(isReadFromCluster) ? "partly read" : "no cluster");
     const nextStep =
       clusterProblem === undefined ? "Click to connect" : toSanitizedLine(`No cluster: ${clusterProblem}`);
     tooltipLines.push(`Compared with ${ref}: other managers' fields were not seen. ${nextStep}`);

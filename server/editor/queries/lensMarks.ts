@@ -1,6 +1,12 @@
 /** What an open file's own lenses and those of the commit have in common. */
 
-import { countOtherErrors, describeObjections, getVerdict } from "../../applyPlan/plan/public.ts";
+import {
+  countOtherErrors,
+  type DataLoss,
+  describeDataLoss,
+  describeObjections,
+  getVerdict,
+} from "../../applyPlan/plan/public.ts";
 import type { Gap, LensStep, LocatedLens, Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 
 type Marks = Pick<LocatedLens, "isFailure" | "isUnchanged" | "isOnlyConflicts">;
@@ -27,4 +33,9 @@ export function listGapSteps(gap: Pick<Gap, "cause"> | undefined, { source }: Pl
   // A kustomization may lack any of the tools, since it can inflate a chart.
   const setting = source.kind === "chart" ? "tools.helm" : "tools.*";
   return gap?.cause === "tool-missing" ? [{ runs: "toolSettings", setting, title: "Set its path…" }] : [];
+}
+
+/** The variation selector asks for the yellow emoji, since a plain sign is as grey as the lens. */
+export function markLoss(loss: DataLoss): Pick<LocatedLens, "title" | "isDestructive"> {
+  return { title: `⚠\ufe0f ${describeDataLoss(loss)} · Preview`, isDestructive: true };
 }

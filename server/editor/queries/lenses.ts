@@ -23,7 +23,7 @@ import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../..
 import type { LocatedLens, Plan, PlanAction, PlannedObject } from "../../applyPlan/types/public.ts";
 import { getToolProfile, getUnitLabel, startsNothing } from "../../desiredState/deployers/public.ts";
 import { listConflictSteps } from "./conflictSteps.ts";
-import { listGapSteps, markObjectLens, markUnitLens } from "./lensMarks.ts";
+import { listGapSteps, markLoss, markObjectLens, markUnitLens } from "./lensMarks.ts";
 import { needsHelmReleaseChoice } from "./unitStatus.ts";
 
 /** What one unit says about an object. `outcome` decides which verdict leads the object's lens. */
@@ -136,6 +136,11 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
   const start = isDeclaredHere ? declaredAt.range.start : 0;
   const summary = getVerdict([plan]);
   const lens = { range: { start, end: start }, opens: "preview", unit: id, outcome: summary.outcome } as const;
+  if (
+    summary.loss !== undefined &&
+    (build?.release !== undefined || isDeclaredHere || file.role.kind === "kustomization")
+  )
+    return { ...lens, ...markLoss(summary.loss) };
   if (build?.release !== undefined) {
     if (plan.objects.some(({ live }) => live?.state === "pending")) return undefined;
     const origin = build.release.isOnlyInCluster ? " (only release)" : "";

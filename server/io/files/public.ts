@@ -13,7 +13,6 @@ export {
   couldBeDeploymentInput,
   hasDeploymentInputName,
   hasDocumentationName,
-  hasHiddenInputName,
 } from "./deploymentInputs.ts";
 export { rememberDiskReads } from "./diskMemo.ts";
 export {

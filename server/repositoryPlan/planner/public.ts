@@ -8,6 +8,7 @@
  * (`predictionCache.ts`), so after an edit it renders only the units that the edit reaches, and runs the commit again.
  */
 
+export { getObjectIdInPlan } from "../ordering/unitOrder.ts";
 export { openObjectSession, openOwnershipService } from "./factory.ts";
 export { createKeptSessions } from "./keptSessions.ts";
 export { createOwnershipService } from "./ownershipService.ts";

@@ -9,7 +9,7 @@
  *
  * A unit that does not build in the base is taken from an earlier commit (`lastBuilds.ts`), and whatever stays unknown
  * is a gap of the head. Where `repositoryPlan/changes/unitUse.ts` doubts that anything applies a unit, its failures become
- * conditional (`doubtfulFailures.ts`) and its guessed changes are withdrawn (`unreadChanges.ts`).
+ * conditional (`doubtfulFailures.ts`) and its guessed changes are withdrawn (`undeployedChanges.ts`).
  */
 
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";

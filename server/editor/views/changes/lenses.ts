@@ -7,7 +7,6 @@ import { findDocumentStarts } from "../../../../shared/manifest/documents.ts";
 import { binarySearch, groupBy } from "../../../../shared/util/collections.ts";
 import {
   appendVerdict,
-  describeDataLoss,
   describeObjectVerdict,
   describeSummary,
   findDataLoss,
@@ -19,7 +18,7 @@ import {
   rankByUrgency,
 } from "../../../applyPlan/plan/public.ts";
 import type { LensStep, LocatedLens, Plan, PlanAction, PlannedObject } from "../../../applyPlan/types/public.ts";
-import { listGapSteps, markObjectLens, markUnitLens } from "../../queries/lensMarks.ts";
+import { listGapSteps, markLoss, markObjectLens, markUnitLens } from "../../queries/lensMarks.ts";
 import type { ShownPlans } from "../../store/model.ts";
 import { isComparedWithBase } from "../unitTree.ts";
 import { isHarm } from "./filePlans.ts";
@@ -29,8 +28,6 @@ import { listLossSteps } from "./lossFixes.ts";
 export type LensesByDocument = ReadonlyMap<number, readonly LocatedLens[]>;
 
 const checkingTitle = "Checking…";
-/** The variation selector asks for the yellow emoji, since a plain sign is as grey as the lens. */
-const lossPrefix = "⚠\ufe0f ";
 /** The lenses with a fix are limited, because computing the fix of a loss parses the files that it edits. */
 const maxLossesWithFix = 10;
 
@@ -141,10 +138,9 @@ function listLosses(scope: LensScope): readonly Candidate[] {
     if (loss === undefined || plan === undefined) return [];
     return {
       offset: isHere ? finding.range.start : 0,
-      title: `${lossPrefix}${describeDataLoss(loss)} · Preview`,
+      ...markLoss(loss),
       ...toPreviewedUnit(plan),
       steps: isHere && index < maxLossesWithFix ? listLossSteps(plans, scope, finding) : [],
-      isDestructive: true,
     };
   });
 }
