@@ -107,7 +107,7 @@ async function deployByHelmRelease(place: Place): Promise<string> {
   };
   await cluster.create({ ...release, status });
   repository.write("shop/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.1\n");
-  return "-R -f flux";
+  return "-R -f shop";
 }
 
 async function deployByArgo({ cluster, programs, repository, namespace }: Place): Promise<string> {
