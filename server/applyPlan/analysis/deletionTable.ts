@@ -40,21 +40,21 @@ export interface Departures {
   readonly gap: NotCheckedReason | undefined;
 }
 
-export interface DeletionRow {
+interface DeletionRow {
   readonly key: ObjectKey;
   readonly outcome: DeletionOutcome;
   /** What the deployer does with the object if the apply lacks it. Absent where that is of no consequence. */
   readonly removal?: RemovedObject | undefined;
 }
 
-export interface DeletionTable {
+interface DeletionTable {
   readonly rows: readonly DeletionRow[];
   /** The objects that are due for deletion, and could not be read. */
   readonly readGaps: readonly NotCheckedReason[];
 }
 
 /** What the cluster and the deployer say about the objects of one unit. */
-export interface RowEvidence extends Pick<DataScope, "dataKinds"> {
+interface RowEvidence extends Pick<DataScope, "dataKinds"> {
   readonly config: DeployerConfig;
   readonly summary: RenderedUnitSummary;
   read(key: ObjectKey): LiveLookupResult;

@@ -39,8 +39,11 @@ import { isInventoryInUse } from "./unitUse.ts";
 export interface DeletionRow {
   readonly key: ObjectKey;
   readonly outcome: DeletionOutcome;
-  /** What keeps a kept object. `prediction`: the plan says why. `inventory`: the cluster's has nothing to prune. */
-  readonly keptBy?: "prediction" | "kubectl" | "hook" | "crds" | "policy" | "inventory";
+  /**
+   * What keeps a kept object. `prediction`: the plan says why. `unpruned`: its tool never deletes. `inventory`: that of
+   * the cluster has nothing to prune.
+   */
+  readonly keptBy?: "prediction" | "unpruned" | "hook" | "crds" | "policy" | "inventory";
   /** The base's rendering of the object, if it has one. */
   readonly version?: ObjectVersion | undefined;
   /** What the deletion does, if the object is deleted or may be. `owner` is the deployer object that it goes with. */
@@ -210,7 +213,7 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
     return departures
       .filter(({ key }) => !isPredicted(key))
       .map((version) => {
-        const keptBy = !keepsInventory ? "kubectl" : version.extra === "crd" ? "crds" : "hook";
+        const keptBy = !keepsInventory ? "unpruned" : version.extra === "crd" ? "crds" : "hook";
         return { key: version.key, version, ...keep(keptBy, "no inventory has it") };
       });
   }

@@ -175,7 +175,7 @@ function listKeptObjects(
     return file === undefined ? unit.name : getRepositoryRelativeName(file, [revision.root]);
   }
   const leftByKubectl = groupBy(
-    rows.filter(({ keptBy }) => keptBy === "kubectl"),
+    rows.filter(({ keptBy }) => keptBy === "unpruned"),
     getSubject,
   );
   const kubectlNotes = new Map(
@@ -189,7 +189,7 @@ function listKeptObjects(
     if (outcome.kind !== "kept" || keptBy === undefined || keptBy === "inventory") return [];
     const note = {
       prediction: undefined,
-      kubectl: kubectlNotes.get(getSubject(row)),
+      unpruned: kubectlNotes.get(getSubject(row)),
       hook: `${unit.name} no longer has the hook ${formatObjectKey(key)}`,
       crds: `${unit.name} no longer has ${formatObjectKey(key)}`,
       policy: `${unit.name} no longer has ${formatObjectKey(key)}, which stays in the cluster: ${outcome.reason}`,
