@@ -1,7 +1,6 @@
 /** What other groups may use of this folder: assembling, summarizing and wording plans. */
 
 export { type ApplyVerdict, countDeletionGaps, countOtherErrors, getRunVerdict, getVerdict } from "./applyVerdict.ts";
-export type { DataLoss } from "./dataLoss.ts";
 export {
   type DataLoss,
   describeDataLoss,
