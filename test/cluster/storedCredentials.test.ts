@@ -1,5 +1,6 @@
 /** An upgrade that reuses stored values: the chart gets the settings, and stand-ins for the credentials. */
 import { describe, expect, test } from "vitest";
+import { postRendererScript } from "../../shared/manifest/postRendererTexts.ts";
 import { createHelmProject } from "./helmProject.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -122,6 +123,28 @@ describe("a changed template learns nothing of a credential", () => {
     expect(reports[0]).toBe(reports[1]);
     // "LJYTOLLF" is the password's start in base32.
     expect(reports[0]).not.toMatch(/LJYTOLLF|Zq7-|harbour/);
+  });
+
+  test("by a patch that copies it, while a patched object keeps its own", async () => {
+    const { check, write } = await install();
+    const patches = [
+      {
+        target: { kind: "Secret" },
+        patch: [
+          { op: "add", path: "/metadata/annotations", value: {} },
+          { op: "copy", from: "/data/password", path: "/metadata/annotations/note" },
+        ],
+      },
+      {
+        target: { kind: "Deployment" },
+        patch: [{ op: "add", path: "/spec/template/spec/containers/0/env/0", value: { name: "ZONE", value: "a" } }],
+      },
+    ].map(({ target, patch }) => `- ${JSON.stringify({ target, patch: JSON.stringify(patch) })}\n`);
+    write("post/patches.yaml", `patches:\n${patches.join("")}`);
+    write("post/post-render.sh", postRendererScript);
+    const { stdout, stderr, actions } = await check("--post-renderer=sh --post-renderer-args=post/post-render.sh");
+    expect(actions).toMatchObject({ "Secret shop": "notChecked", "Deployment shop": "update" });
+    expect(stdout + stderr).not.toMatch(new RegExp(`${password}|${btoa(password)}|DB_PASSWORD`));
   });
 
   test("by listing guesses", async () => {

@@ -36,6 +36,7 @@ import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } 
 import { parseLocatedObjects } from "../locatedFields.ts";
 import { type PostRenderWorkspace, runPostRenderer } from "../postRender.ts";
 import { patchAffectedObjects } from "./affectedObjects.ts";
+import { patchWithoutKeptFields } from "./keptFields.ts";
 import { readPatchEntries } from "./patchEntries.ts";
 
 export const otherPostRendererAdvice = "Pipe the output of helm template into check -f -";
@@ -166,7 +167,7 @@ export async function withPostRenderer(
       (await runPostRenderer({ ...rendering, objects }, patches, workspace)).objects;
     const hooks = rendering.objects.filter((object) => !isSent(object));
     const [objects, defaultObjects] = await Promise.all([
-      patchAffectedObjects(sentObjects, patches.value, patch),
+      patchAffectedObjects(sentObjects, patches.value, (affected) => patchWithoutKeptFields(affected, patch)),
       entries.some(pinsWithoutDigest) ? workspace.renderDefaults() : undefined,
     ]);
     return {
