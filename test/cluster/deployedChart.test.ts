@@ -133,6 +133,7 @@ test("a helmfile's release without a namespace is in that of the context", async
   await helm("install shop chart");
   write("helmfile.yaml", printHelmfile());
   expect(await check("--helmfile helmfile.yaml")).toMatchObject(losesData);
+  expect(await check("--helmfile helmfile.yaml", { HELM_NAMESPACE: "default" })).toMatchObject(passes);
 });
 
 test("a helmfile's release is in its kubeContext, which needs the user's consent", async () => {

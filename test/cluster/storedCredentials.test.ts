@@ -155,6 +155,18 @@ describe("a changed template learns nothing of a credential", () => {
   });
 });
 
+test("the installed chart is rendered, but not with values that hold a template", async () => {
+  const { write, printReport } = await install();
+  write(".git/config", "");
+  write(".field-ownership.yaml", "paths:\n- {path: prod.yaml, release: shop, chart: installed}\n");
+  async function checkWithLevel(level: string): Promise<string> {
+    write("prod.yaml", `level: "${level}"\npassword: other\ngreeting: hello\n`);
+    return (await printReport("-f prod.yaml -o plan")).stdout;
+  }
+  expect(await checkWithLevel("warn")).toContain("debug → warn");
+  expect(await checkWithLevel("{{ .Files }}")).toContain("the values hold a template");
+});
+
 test("an object that a credential decides on is not taken for deleted", async () => {
   const { check } = await install({
     "templates/claim.yaml": `{{- if hasPrefix "Zq7" .Values.password }}\n${claim}{{- end }}\n`,

@@ -4,6 +4,7 @@ import path from "node:path";
 import { isAddress } from "../../../shared/util/address.ts";
 import type { PlanOptions } from "../../applyPlan/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
+import { mayHoldTemplate } from "../../desiredState/render/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
@@ -33,7 +34,7 @@ function isIndependentOfWorkspace(unit: ApplyUnit | undefined): boolean {
   const { remote, values, flags, postRenderer, rules } = unit.source.release;
   const areValuesRemote = values.every((source) => typeof source === "string" && isAddress(source));
   // A pipeline may fill a flag from a file or a branch's name, and many charts pass values through `tpl`.
-  const hasTemplate = flags.some((flag) => /\{\\?\{|\\u007b/i.test(flag));
+  const hasTemplate = flags.some(mayHoldTemplate);
   return remote !== undefined && areValuesRemote && !hasTemplate && postRenderer === null && rules === undefined;
 }
 

@@ -24,9 +24,12 @@ export function toWorkspaceOptions(
   kuberc: KubercApplyFlags | undefined,
   typedChart?: RemoteSource,
 ): WorkspaceOptions {
+  // helmfile leaves it to Helm, and so to Helm's variables, where a release without a context or namespace goes.
+  const helmVariables = options.helmfile === undefined ? {} : { ...process.env, ...environment.variables };
+  const context = options.context ?? (helmVariables.HELM_KUBECONTEXT || undefined);
   const loadCluster = async (): Promise<Cluster> => {
     const client = await environment.cluster(options.requestTimeoutMs, options.impersonation);
-    return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client, options.context);
+    return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client, context);
   };
   const roots = filesOptions.repositoryRoots ?? filesOptions.roots;
   return {
@@ -39,8 +42,8 @@ export function toWorkspaceOptions(
       // Running the CLI counts as consent to contact the cluster.
       "cluster.connect": options.live === undefined ? "auto" : "off",
       "cluster.kubeconfig": options.kubeconfig ?? "",
-      "cluster.context": options.context ?? "",
-      "cluster.namespace": options.namespace ?? "",
+      "cluster.context": context ?? "",
+      "cluster.namespace": options.namespace ?? helmVariables.HELM_NAMESPACE ?? "",
       "owners.inline": "off",
     },
     flags: true,

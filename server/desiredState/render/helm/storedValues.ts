@@ -5,19 +5,20 @@
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../../../shared/manifest/documents.ts";
 import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
 import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { storedCredentialInputName, storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
-import type { Rendering } from "../model.ts";
+import { RenderError, type Rendering } from "../model.ts";
 import type { LastReleaseRead, RenderContext } from "../renderer.ts";
 import { isInChartFile } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { Release } from "./release.ts";
 import { combineWithStoredValues } from "./reusedNulls.ts";
-import { listFlagAssignments } from "./valueFlags.ts";
+import { listFlagAssignments, mayHoldTemplate } from "./valueFlags.ts";
 import {
   createValuesLayer,
   findEffectiveChartValue,
@@ -58,6 +59,7 @@ export async function addStoredValues(
   if (added.storedValues !== "read" && inputs.release.remote?.source.kind !== "installed") return added;
   const { answer, credentials } = (await context.readLastRelease?.(inputs.release)) ?? {};
   if (answer === undefined || "problem" in answer || credentials === "real") return added;
+  if (credentials === "onRequest") refuseTemplatesForInstalledChart(inputs);
   const release = { ...inputs.release, flags: added.flags ?? inputs.release.flags };
   const defaults = inputs.layers.filter(({ name }) => name.startsWith("chart/"));
   const nextStep = credentials === "onRequest" ? readReleaseStep : undefined;
@@ -65,6 +67,16 @@ export async function addStoredValues(
     ...added,
     ...withholdCredentials({ release, layers: added.layers }, defaults, { lastRelease: answer, nextStep }),
   };
+}
+
+/** A private chart's templates and files may hold credentials too, and a value that it passes to `tpl` can print them. */
+function refuseTemplatesForInstalledChart({ release, chart, layers }: ChartInputs): void {
+  const givenValues = layers.flatMap((layer) =>
+    layer.scope ? [] : layer.documents().map(({ value }) => printJson(value)),
+  );
+  if (release.remote?.source.kind !== "installed" || ![...givenValues, ...release.flags].some(mayHoldTemplate)) return;
+  const message = `the values hold a template, which could print the chart that release ${release.name} stores`;
+  throw new RenderError("remote", message, chart.declaredAt, { nextStep: readReleaseStep });
 }
 
 const readReleaseStep: NextStep = {

@@ -110,3 +110,8 @@ export function joinValueFlag({ flag, assignment }: ValueFlag): string {
 export function splitDottedKeys(dottedKeys: string): readonly string[] {
   return dottedKeys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
 }
+
+/** Whether a flag or a JSON text may hold template code, also behind an escape. */
+export function mayHoldTemplate(text: string): boolean {
+  return /\{\\?\{|\\u007b/i.test(text);
+}
