@@ -22,7 +22,13 @@ export { findEditedRepeatedBlock } from "./helm/repeatedBlocks.ts";
 export { createSharedHelmRuns } from "./helm/sharedRuns.ts";
 export { listKeptFields } from "./helm/standIns.ts";
 export { adviseOnStoredValues } from "./helm/storedValues.ts";
-export { type FlagAssignment, findFlagAssignment, listFlagAssignments, splitDottedKeys } from "./helm/valueFlags.ts";
+export {
+  type FlagAssignment,
+  findFlagAssignment,
+  listFlagAssignments,
+  mayHoldTemplate,
+  splitDottedKeys,
+} from "./helm/valueFlags.ts";
 export { startsWithKeys, unknownValuePlaceholder } from "./helm/values.ts";
 export { createSharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
 export {
