@@ -9,8 +9,9 @@ import type { InputFileText, PlanningSession, PlanOptions, SessionSubject } from
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { printKey } from "./printKey.ts";
 
-/** Limits the memory. Further units are planned anew each time. */
+/** These limit the memory. Further units are planned anew each time. */
 const maxSessions = 64;
+const maxBaseResults = 2 * maxSessions;
 
 export interface KeptSessions {
   /** Takes out the session of this key, if there is one. A session serves one plan at a time. */
@@ -28,8 +29,9 @@ export function createKeptSessions(): KeptSessions {
     async getOrComputeForBase<Result>(request: unknown, compute: () => Promise<Result>) {
       const results = baseResults;
       const key = printKey(request);
-      if (!results.has(key)) results.set(key, await compute());
-      return results.get(key) as Result;
+      const result = (results.get(key) as Result | undefined) ?? (await compute());
+      if (results.size < maxBaseResults) results.set(key, result);
+      return result;
     },
     borrow(key) {
       const sessionsByKey = current;

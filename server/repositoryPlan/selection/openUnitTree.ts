@@ -79,7 +79,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
     inputTexts,
     selections: new Map(),
     indexFiles,
-    openRevision: (revision) => openUnitTree(options.openRevisionWorkspace(revision), options),
+    openRevision: (revision) => keepRenderings(openUnitTree(options.openRevisionWorkspace(revision), options)),
     index: (units) => indexFiles(units.flatMap(listEntryFiles)),
     getRuleConfig: (file) => ({
       levels: environment.targets.resolveSeverities(file, files.getRules(file)),
@@ -147,6 +147,21 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
     },
   };
   return tree;
+}
+
+/** No edit changes the base, so the editor renders each of its units once. A plan's own context is not kept. */
+function keepRenderings(base: UnitTree): UnitTree {
+  const { keptSessions } = base;
+  if (keptSessions === undefined) return base;
+  return {
+    ...base,
+    render(unit, context) {
+      const { trace, ...ownContext } = context;
+      const render = () => base.render(unit, context);
+      const request = ["rendering", unit.id, unit.declaration?.value, unit.deployer?.value, trace];
+      return Object.keys(ownContext).length > 0 ? render() : keptSessions.getOrComputeForBase(request, render);
+    },
+  };
 }
 
 /** Lists the files whose paths determine which `.field-ownership.yaml` settings apply to a unit. */

@@ -7,9 +7,11 @@
 import type { Intent } from "../../../../shared/intents.ts";
 import { getOrCompute, groupBy } from "../../../../shared/util/collections.ts";
 import { type Dispute, listProposals, type Proposal } from "../../../checks/resolutions/public.ts";
+import { approve } from "../../edits/judge/approve.ts";
 import { type Trial, type TriedChoice, tryChoices } from "../../edits/judge/trial.ts";
 import { hasUnitToEdit, isEditedInPlace } from "../../edits/scope.ts";
 import type { Choice, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
+import { writeChoices } from "../../edits/writeChoices.ts";
 import type { ResolutionRequest } from "../../types/resolutions.ts";
 
 export interface TriedResolution {
@@ -32,7 +34,12 @@ export function createJointTrialFinder(
   async function tryGroup(choices: readonly Choice[]): Promise<readonly TriedResolution[]> {
     if (choices.length <= maxFieldsTriedAlone) return [];
     const trial = await tryChoices(objects, choices, false);
-    if (!("failure" in trial) && holdsForEach(trial)) return trial.choices.map((choice) => selectPart(trial, choice));
+    if (!("failure" in trial) && holdsForEach(trial)) {
+      const parts = trial.choices.map((choice) => selectPart(trial, choice));
+      return sharesEdits || trial.preview.files.length === 0
+        ? parts
+        : (await Promise.all(parts.map(writeAlone))).flat();
+    }
     const middle = choices.length >> 1;
     return [...(await tryGroup(choices.slice(0, middle))), ...(await tryGroup(choices.slice(middle)))];
   }
@@ -41,8 +48,9 @@ export function createJointTrialFinder(
     const choices = targets.flatMap((target): readonly Choice[] => {
       const [proposal] = listProposals(target.dispute, intent);
       if (proposal === undefined) return [];
-      const choice = { ...target, policy, proposal };
-      return hasCommonSteps(proposal) || (sharesEdits && editsOnlyOwnField(choice)) ? [choice] : [];
+      // A command that frees one field holds all fields of its manager, and one that frees all would decide the others.
+      const choice = { ...target, policy, proposal, skipsFreeing: !sharesEdits };
+      return hasCommonSteps(proposal) || editsOnlyOwnField(choice) ? [choice] : [];
     });
     const results = new Map<Dispute, TriedResolution>();
     for (const group of groupBy(choices, getGroupKey).values())
@@ -84,6 +92,14 @@ function holdsForEach({ choices, preview }: Trial): boolean {
       consequences.every((consequence) => incidental?.has(consequence) && !consequence.isDestructive),
     )
   );
+}
+
+/** Gives a part the edit of its own field in place of the whole group's. Empty if that edit must be tried alone. */
+async function writeAlone({ choice, trial }: TriedResolution): Promise<readonly TriedResolution[]> {
+  const written = await writeChoices([choice], []);
+  const approval = "failure" in written ? written : approve(written.files, choice.effects, choice.policy);
+  if ("failure" in approval) return [];
+  return [{ choice, trial: { ...trial, preview: { ...trial.preview, files: approval.files } } }];
 }
 
 function selectPart(trial: Trial, choice: TriedChoice): TriedResolution {

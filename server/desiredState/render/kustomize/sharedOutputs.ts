@@ -13,9 +13,9 @@ export interface SharedKustomizeOutputs {
   readonly trials: OutputCache;
 }
 
-/** The base, the head and the editor request a build at about the same time, so small caches are enough. */
-export function createSharedKustomizeOutputs(): SharedKustomizeOutputs {
-  return { real: new LRUCache({ max: 16 }), trials: new LRUCache({ max: 16 }) };
+/** One plan requests the same build at about the same time, so a small cache is enough unless plans are repeated. */
+export function createSharedKustomizeOutputs(maxRealOutputs = 16): SharedKustomizeOutputs {
+  return { real: new LRUCache({ max: maxRealOutputs }), trials: new LRUCache({ max: 16 }) };
 }
 
 /**

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../../support/cli.ts";
+import { conflictingKeysFlags, printConflictingKeys } from "../../../support/conflictingKeys.ts";
+import { countCalls } from "../../../support/countCalls.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 /** Runs a command on a ConfigMap whose keys all conflict with one former manager. */
@@ -45,4 +47,25 @@ test("resolve prints as much for each of many fields as for each of a few", asyn
   const { commandAt } = findLast("take-over").steps[0];
   expect(commandAt.reduce((at: never, key: string) => at[key], report)).toMatch(/^kubectl patch/);
   expect(findLast("keep-mine").consequences).toMatchObject([{ path: report.fields.at(-1).path }]);
+});
+
+test("resolve gives each of many hotfixed fields its own edit, without a trial or a patch of its own", async () => {
+  const files = printConflictingKeys(1, 40);
+  const { root } = folderWith({
+    ...files,
+    "live.json": files["live.json"]?.replace("some-operator", "kubectl-edit") ?? "",
+  });
+  let stdout = "";
+  const trialCount = await countCalls("tryChoices", async () => {
+    ({ stdout } = await cli(`resolve ${conflictingKeysFlags} -o json`, { cwd: root }));
+  });
+  expect(trialCount).toBeLessThan(40);
+  expect(JSON.parse(stdout).fields[5].resolutions.slice(0, 2)).toMatchObject([
+    {
+      intent: "take-theirs",
+      laterEdit: "conflicts",
+      steps: [{ edits: [{ range: { start: { line: 13 } }, newText: "live" }] }],
+    },
+    { intent: "leave", steps: [{ edits: [{ range: { start: { line: 13 }, end: { line: 14 } }, newText: "" }] }] },
+  ]);
 });
