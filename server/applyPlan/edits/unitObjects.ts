@@ -38,6 +38,8 @@ export interface UnitDispute {
 export interface Choice extends DisputeChoice {
   readonly object: UnitObject;
   readonly policy: EditPolicy;
+  /** Leaves out the optional command that frees a kept field. */
+  readonly skipsFreeing?: boolean;
 }
 
 /** Whether a choice also decides the field of another dispute. */

@@ -8,7 +8,7 @@ import { replaceRanges, replaceWithDots } from "../../../shared/masking/ranges.t
 import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { createPartSearch, createSourceRedactor } from "../../../shared/masking/sourceValues.ts";
 import { maskLine } from "../../../shared/masking/tokens.ts";
-import { getOrCompute } from "../../../shared/util/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { withRedactor } from "../edits/judge/approve.ts";
@@ -37,10 +37,17 @@ export function hidePreview<Shown extends Preview>(
     files: hideFiles(masking, preview.files, texts),
     publicTexts: preview.publicTexts.map((text) => replaceWithDots(text, searchOwn(text))),
     options: redacted.options.map((option) => ({ ...option, arguments: option.arguments.map(maskArgument) })),
-    effects: hideEffects(masking, preview.effects, searchOthers),
+    effects: getEffectHider(masking)(searchOthers)(preview.effects),
     ...((hasHiddenPatch || writesHiddenValue(preview.files, texts)) && { writesHiddenValue: true }),
   };
 }
+
+/** Memoized, since the resolutions of an object's many fields share the effects of one forced apply. */
+const getEffectHider = memoize((masking: Masking) =>
+  memoize((searchOthers: SecretSearch) =>
+    memoize((effects: readonly ObjectEffects[]) => hideEffects(masking, effects, searchOthers)),
+  ),
+);
 
 export function hideEffects(
   masking: Masking,

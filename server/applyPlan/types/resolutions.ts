@@ -35,8 +35,8 @@ export interface ResolutionRequest {
   /** What the edits may do. By default, all that a user may choose. */
   readonly policy?: EditPolicy;
   /**
-   * Lets the resolutions of an object's many fields share one trial of all their edits. Their `files` and optional
-   * commands then cover all these fields, so this is only for a caller that does not show them.
+   * Lets the resolutions of an object's many fields share the `files` and the optional commands of their joint trial,
+   * which cover all these fields. This is only for a caller that does not show them.
    */
   readonly sharesEdits?: boolean;
   /** The folder in which the commands are run. Without it, they name files by their absolute paths. */

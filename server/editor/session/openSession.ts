@@ -23,6 +23,9 @@ interface EditorOptions extends WorkspaceOptions {
   readonly followsChanges?: boolean;
 }
 
+/** Each plan of the user's changes builds all changed overlays, of which a keystroke may reach only one. */
+const maxKeptOverlays = 64;
+
 /** Creates a session, which analyzes open files incrementally as they are edited. */
 export function openSession(options: EditorOptions): Session {
   const sources: EditorRemoteSources = createEditorRemoteSources({
@@ -41,7 +44,7 @@ export function openSession(options: EditorOptions): Session {
     onConsentNeeded: (host) => options.onHostNeeded?.(host),
   });
   const { env, backgroundResolver, blockingResolver } = sources;
-  const catalogOptions = { ...options.catalog, env, sharedOutputs: createSharedKustomizeOutputs() };
+  const catalogOptions = { ...options.catalog, env, sharedOutputs: createSharedKustomizeOutputs(maxKeptOverlays) };
   const { files, catalog } = openWorkspace({ ...options, catalog: { sources: backgroundResolver, ...catalogOptions } });
   const toWorkspaceOptions = (serviceOptions: SessionOptions, resolver: RemoteSourceResolver): WorkspaceOptions => ({
     ...serviceOptions,

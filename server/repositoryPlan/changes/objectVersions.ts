@@ -86,7 +86,7 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
     return selection.inputs.flatMap(({ name, path = name, text }) => {
       const file = toWorkingTreePath(sides.revision, path);
       if (sameFiles.has(file) || tree.files.getRole(path).kind !== "manifest") return [];
-      return readWrittenObjects(text, file, getLastReading(tree.files.index));
+      return getManifestReader(tree.files.index)(text, file);
     });
   }
 
@@ -156,23 +156,27 @@ export function listDifferences(
   });
 }
 
-/** The objects of the manifest that was read last, by the text of their document. */
-interface LastReading {
-  file?: string;
-  versionsByText?: ReadonlyMap<string, readonly ObjectVersion[]>;
+/** Reads the objects of a manifest as they are written. */
+export function readWrittenObjects(text: string, file: string): readonly ObjectVersion[] {
+  return createManifestReader()(text, file);
+}
+
+/** Returns a `readWrittenObjects` that parses only the documents that the manifest it read last did not have. */
+function createManifestReader(): typeof readWrittenObjects {
+  let lastFile: string | undefined;
+  let versionsByText = new Map<string, readonly ObjectVersion[]>();
+  return (text, file) => {
+    const documentTexts = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
+    const known = file === lastFile ? versionsByText : undefined;
+    const readings = documentTexts.map((one) => [one, known?.get(one) ?? readDocumentObjects(one, file)] as const);
+    lastFile = file;
+    versionsByText = new Map(readings);
+    return readings.flatMap(([, versions]) => versions);
+  };
 }
 
 /** The editor's indexes outlive a plan, and its next plan reads the same file with one document changed. */
-const getLastReading = memoize((_index: object): LastReading => ({}));
-
-/** Reads the objects of a manifest as they are written. */
-export function readWrittenObjects(text: string, file: string, last: LastReading = {}): readonly ObjectVersion[] {
-  const documentTexts = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
-  const known = last.file === file ? last.versionsByText : undefined;
-  const readings = documentTexts.map((one) => [one, known?.get(one) ?? readDocumentObjects(one, file)] as const);
-  Object.assign(last, { file, versionsByText: new Map(readings) });
-  return readings.flatMap(([, versions]) => versions);
-}
+const getManifestReader = memoize((_index: object) => createManifestReader());
 
 function readDocumentObjects(text: string, file: string): readonly ObjectVersion[] {
   if (isDocumentTooLarge(text)) return [];

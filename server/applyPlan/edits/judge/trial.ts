@@ -296,7 +296,9 @@ function tryObject(
   const harm = findHarmOfCommands(snapshot, ownCommands);
   if (harm !== undefined) return { failure: `its command would ${harm}` };
   // The apply is tried with and without freeing the kept fields, since the user may skip that.
-  const mayFree = commands.length === ownCommands.length && choices.every(({ policy }) => policy === "chosen");
+  const mayFree =
+    commands.length === ownCommands.length &&
+    choices.every(({ policy, skipsFreeing }) => policy === "chosen" && !skipsFreeing);
   const freeing = mayFree
     ? planCommandsWithFreeing(snapshot, uncommanded, choices, listUndecidedPaths(object, choices))
     : undefined;
