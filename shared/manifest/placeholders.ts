@@ -1,6 +1,7 @@
 /**
- * Detects placeholders that are substituted before the apply, so that the sent value is unknown. Only likely
- * substitutions count: `$(POD_IP)` is Kubernetes syntax, and `${HOME}` in a script, `<html>` in a page and
+ * Detects placeholders that are substituted before the apply, so that the sent value is unknown. They are the object's
+ * `markers`, which the last apply shows. Without that evidence, only likely substitutions count:
+ * `$(POD_IP)` is Kubernetes syntax, and `${HOME}` in a script, `<html>` in a page and
  * `Logging__LogLevel__Default` are literal text. So is any text that reached the cluster unchanged, or that a known
  * deployer sends as it is.
  * Invariant: reads the source text, because the object's value has Secrets masked, and takes linear time even on
@@ -85,7 +86,7 @@ export function stringHasPlaceholder(object: ManifestObject, text: string, field
     wholeValuePlaceholderPattern.test(text.trim()) ||
     hasHelmExpression(text) ||
     ((object.substituted === true || fieldName === "image") && containsVariable(text)) ||
-    (object.unappliedVariables?.areFilled === true && listVariables(text).some((name) => isFilledIn(object, name)));
+    hasFilledMarker(object, text);
   return looksLikePlaceholder && !isKnownLiteral(object, text);
 }
 
@@ -96,15 +97,28 @@ export function listVariables(text: string): readonly string[] {
 
 /** The object as it is if the variables in doubt are placeholders too. */
 export function withFilledVariables(object: ManifestObject): ManifestObject {
-  const { unappliedVariables } = object;
-  return unappliedVariables === undefined
-    ? object
-    : { ...object, unappliedVariables: { ...unappliedVariables, areFilled: true } };
+  const { markers } = object;
+  return markers === undefined ? object : { ...object, markers: { ...markers, filled: markers.all } };
 }
 
-function isFilledIn({ unappliedVariables }: ManifestObject, variable: string): boolean {
-  return unappliedVariables?.areFilled === true && unappliedVariables.names.has(variable);
+function hasFilledMarker({ markers }: ManifestObject, text: string): boolean {
+  if (!markers?.filled.size) return false;
+  return text.match(getMarkerPattern(markers.filled))?.some((marker) => markers.filled.has(marker)) === true;
 }
+
+/** Matches these markers, the longest first and never as part of a longer name, and then any variable. */
+const getMarkerPattern = memoize((markers: ReadonlySet<string>): RegExp => {
+  const sources = [...markers]
+    .filter((marker) => listVariables(marker)[0] !== marker)
+    .sort((a, b) => b.length - a.length)
+    .map((marker) =>
+      marker
+        .replace(/[^\w\s]/g, "\\$&")
+        .replace(/[a-z\d]$/i, "$&(?![A-Za-z\\d_])")
+        .replace(/^[a-z\d]/i, "(?<![A-Za-z\\d])$&"),
+    );
+  return new RegExp([...sources, embeddedVariablePattern.source].join("|"), "g");
+});
 
 /** Lists the actions in a text that only Helm can have meant, such as `{{ .Release.Name }}`. */
 export function listHelmExpressions(text: string): readonly string[] {
@@ -157,7 +171,9 @@ function nodeContainsPlaceholder(object: ManifestObject, node: YamlNode, fieldNa
 /** Whether a map key or merge key on the path is a placeholder, which makes the field's identity unknown. */
 function pathHasPlaceholderKey(object: ManifestObject, path: FieldPath): boolean {
   const isPlaceholderName = (name: Value): boolean =>
-    typeof name === "string" && nameContainsPlaceholder(name) && !isKnownLiteral(object, name);
+    typeof name === "string" &&
+    (nameContainsPlaceholder(name) || hasFilledMarker(object, name)) &&
+    !isKnownLiteral(object, name);
   const isPlaceholder = (text: Value): boolean =>
     typeof text === "string" && wholeValuePlaceholderPattern.test(text) && !isKnownLiteral(object, text);
   return path.some((element) => {
@@ -199,11 +215,10 @@ export function splitAroundPlaceholders(text: string, object?: ManifestObject): 
   if (hasHelmExpression(text)) return [text.slice(0, text.indexOf("{{")), text.slice(text.lastIndexOf("}}") + 2)];
   const parts = [""];
   let end = 0;
-  for (const { 0: variableText, index } of text.matchAll(embeddedVariablePattern)) {
-    const isEscaped = variableText.startsWith("$$");
-    const isPlaceholder = object?.unappliedVariables?.areFilled
-      ? isFilledIn(object, variableText)
-      : containsVariable(variableText);
+  const filled = object?.markers?.filled.size ? object.markers.filled : undefined;
+  for (const { 0: variableText, index } of text.matchAll(filled ? getMarkerPattern(filled) : embeddedVariablePattern)) {
+    const isEscaped = variableText.startsWith("$${");
+    const isPlaceholder = filled?.has(variableText) ?? containsVariable(variableText);
     if (!isEscaped && !isPlaceholder) continue;
     parts[parts.length - 1] += text.slice(end, index) + (isEscaped ? variableText.slice(1) : "");
     if (!isEscaped) parts.push("");
@@ -238,8 +253,8 @@ export function readFilledTexts(text: string, parts: readonly string[]): readonl
  * A cheap, cached check that rules out most objects, which have no placeholders. Any YAML alias counts as a possible
  * placeholder, because its anchor may lie outside the object.
  */
-export function mayHavePlaceholder({ source, literalTexts }: ManifestObject): boolean {
-  return literalTexts !== "all" && mayTextHavePlaceholder(source);
+export function mayHavePlaceholder({ source, literalTexts, markers }: ManifestObject): boolean {
+  return literalTexts !== "all" && (markers !== undefined || mayTextHavePlaceholder(source));
 }
 
 const mayTextHavePlaceholder = memoize((source: ManifestObject["source"]): boolean => {

@@ -8,7 +8,6 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
-import type { HistoryRequest } from "../../../shared/ownership/model/history.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import { getObjectNameWithoutContext } from "../../../shared/ownership/wording/words.ts";
@@ -37,7 +36,7 @@ import {
   type ObjectLocation,
 } from "./applySet.ts";
 import { listChangeIds } from "./commonChanges.ts";
-import { combineRequests, requestHistory, requestNeededHistory } from "./historyRequests.ts";
+import { combineRequests, type EvidenceRequest, requestHistory, requestNeededHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import { collectObjectSecrets } from "./objectSecrets.ts";
 import {
@@ -57,7 +56,7 @@ export interface DocumentAnalysis {
   /** True if none of the document's objects exist in the cluster. */
   readonly isAbsent: boolean;
   /** The Git history to read, if a finding depends on what the user has changed. */
-  readonly historyRequest: HistoryRequest | undefined;
+  readonly historyRequest: EvidenceRequest | undefined;
   /** The changes that admission may have made, once for each object that has them. */
   readonly changeIds: readonly string[];
 }
@@ -333,12 +332,16 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     return true;
   }
 
-  /** Reads the requested Git history that is not loaded yet. Returns whether anything was read. */
-  async function readHistory(file: OpenFile, request: HistoryRequest | undefined): Promise<boolean> {
-    if (request === undefined || !commits.lacks(file, request)) return false;
-    await commits.read(file, request, findBuild(file));
+  /** Reads the requested Git history, or else the revisions, if they are not loaded yet. Returns whether it did. */
+  async function readHistory(file: OpenFile, request: EvidenceRequest | undefined): Promise<boolean> {
+    if (request === undefined || !lacks(file, request)) return false;
+    if (commits.lacks(file, request)) await commits.read(file, request, findBuild(file));
+    else await sources.revisionFacts.read(file, request.workloads ?? []);
     return true;
   }
+
+  const lacks = (file: OpenFile, request: EvidenceRequest): boolean =>
+    commits.lacks(file, request) || sources.revisionFacts.lacks(request.workloads ?? []);
 
   /**
    * Reads the Git history for the first document that needs it, so that a batch run does not analyze the other
@@ -378,7 +381,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
   }
 
   async function waitForHistory(file: OpenFile, objects: readonly LocatedObject[] = []): Promise<void> {
-    const collectRequest = (): HistoryRequest | undefined =>
+    const collectRequest = (): EvidenceRequest | undefined =>
       combineRequests([getFileRequest(file), requestHistory(objects.flatMap((object) => getSnapshot(object) ?? []))]);
     do await analyze(file);
     while (await readHistory(file, collectRequest()));
@@ -394,11 +397,11 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     while (await readHistory(file, combineDocumentRequests(analyses.map((analysis) => analysis.get()))));
   }
 
-  const getFileRequest = (file: OpenFile): HistoryRequest | undefined =>
+  const getFileRequest = (file: OpenFile): EvidenceRequest | undefined =>
     combineRequests([combineDocumentRequests(deriveFile(file).allAnalyses.get()), requestValuesHistory(file)]);
 
   /** Git shows whether the user has removed a stored value that an upgrade drops, also if no object differs by it. */
-  function requestValuesHistory(file: OpenFile): HistoryRequest | undefined {
+  function requestValuesHistory(file: OpenFile): EvidenceRequest | undefined {
     const { keyPaths = [], storedAt } = findBuild(file)?.rendering.droppedValues ?? {};
     return keyPaths.length === 0 || storedAt === undefined ? undefined : commits.requestVersionsSince(file, storedAt);
   }
@@ -419,7 +422,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
   async function analyzeWithoutHistory(file: OpenFile): Promise<void> {
     await analyze(file);
     const request = getFileRequest(file);
-    if (request !== undefined && !filesAwaitingHistory.has(file) && commits.lacks(file, request))
+    if (request !== undefined && !filesAwaitingHistory.has(file) && lacks(file, request))
       void readHistoryWhenIdle(file);
   }
 
@@ -437,6 +440,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     onFileClosed() {
       snapshotCache.clear();
       commits.onFileClosed();
+      sources.revisionFacts.onFileClosed();
       sources.evidentControllers.onFileClosed();
     },
     getFileAnalysis: (file) => deriveFile(file).allAnalyses.get(),

@@ -1,14 +1,17 @@
 /**
- * Decides what to read from Git. History is read only for objects with a finding about another manager's field, or for
- * which it decides whether there is one.
+ * Decides what to read from Git, and whose revisions. History is read only for objects with a finding about another
+ * manager's field, or for which it decides whether there is one.
  */
 
+import { listVariables } from "../../../shared/manifest/placeholders.ts";
 import { compareLiveValueWithDefault } from "../../../shared/ownership/model/defaults.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { HistoryRequest } from "../../../shared/ownership/model/history.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners/owners.ts";
 import { hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
+import { findRevisionKind } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
+import { isInPodTemplate } from "../../../shared/ownership/prediction/history/appliedRevision.ts";
 import { findBase } from "../../../shared/ownership/prediction/history/base.ts";
 import { readStoredValue } from "../../../shared/ownership/prediction/history/earlierVersions.ts";
 import {
@@ -17,17 +20,53 @@ import {
   wasInFiles,
 } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { hasLookedUpPart } from "../../../shared/ownership/prediction/history/ignoredEdits.ts";
+import { findLastWrite } from "../../../shared/ownership/prediction/history/lastWrite.ts";
+import { listTakers } from "../../../shared/ownership/prediction/takenPlaceholders.ts";
 import { isRowInDoubt } from "../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import type { DiffRow } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findRowsOf, getWrittenObject, listDiffRows } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { isLeftToItsWriter, mayHaveOnlyCopied } from "../../checks/rules/public.ts";
+import type { WorkloadRequest } from "./revisionFacts.ts";
 
-/** Returns the Git history that an object's rows and findings need. Undefined if they need none. */
-export function requestNeededHistory(snapshot: Snapshot, findings: readonly Finding[]): HistoryRequest | undefined {
+export interface EvidenceRequest extends HistoryRequest {
+  /** The workloads whose revisions are needed. They are read after Git, which may explain their differences. */
+  readonly workloads?: readonly WorkloadRequest[];
+}
+
+/** Returns the history that an object's rows and findings need. Undefined if they need none. */
+export function requestNeededHistory(snapshot: Snapshot, findings: readonly Finding[]): EvidenceRequest | undefined {
+  const { live } = snapshot;
+  const request = requestCommits(snapshot, findings);
+  if (live.state !== "live" || live.source.from !== "cluster" || !hasUnexplainedTemplate(snapshot)) return request;
+  return { versions: [], origins: [], ...request, workloads: [{ live: live.live, source: live.source }] };
+}
+
+/** Whether the apply changes a workload's pod template in a way that neither the tool's record nor Git explains. */
+function hasUnexplainedTemplate(snapshot: Snapshot): boolean {
+  if (findRevisionKind(snapshot.object.value) === undefined || findLastWrite(snapshot)?.by !== "own") return false;
+  const hasRecord = findBase(snapshot).record !== undefined;
+  return listDiffRows(snapshot).some((row) => {
+    if (!isInPodTemplate(row.path) || row.written === undefined) return false;
+    if (hasRecord) return row.admission?.recurs === false;
+    if (listTakers(snapshot, row.path).length > 0) return true;
+    return row.isChanged && !isRowInDoubt(snapshot, row) && !isPlainEdit(snapshot, row);
+  });
+}
+
+/** Whether the object has a marker that only its shape and the last apply suggest, and that may be a recent edit. */
+function hasTracedMarker({ object: { markers } }: Snapshot): boolean {
+  return [...(markers?.filled ?? [])].some((marker) => listVariables(marker).length === 0);
+}
+
+function requestCommits(snapshot: Snapshot, findings: readonly Finding[]): HistoryRequest | undefined {
   const reportedRows = listReportedAdditions(snapshot, findings);
-  if (reportedRows.length > 0 || findings.some((finding) => needsBase(snapshot, finding))) {
+  if (
+    reportedRows.length > 0 ||
+    hasTracedMarker(snapshot) ||
+    findings.some((finding) => needsBase(snapshot, finding))
+  ) {
     const request = requestHistory([snapshot]);
     if (request === undefined || request.versions.length > 0) return request;
     // If the files had the field when its holder wrote it, the user has handed it over since.
@@ -153,12 +192,13 @@ function needsRecentCommits(snapshot: Snapshot, row: DiffRow): boolean {
   );
 }
 
-export function combineRequests(requests: readonly (HistoryRequest | undefined)[]): HistoryRequest | undefined {
+export function combineRequests(requests: readonly (EvidenceRequest | undefined)[]): EvidenceRequest | undefined {
   const present = requests.filter((request) => request !== undefined);
   if (present.length <= 1) return present[0];
   return {
     versions: [...new Set(present.flatMap(({ versions }) => versions))],
     origins: [...new Set(present.flatMap(({ origins }) => origins))],
+    workloads: present.flatMap(({ workloads = [] }) => workloads),
     ...(present.every(({ fieldWords }) => fieldWords !== undefined) && {
       fieldWords: [...new Set(present.flatMap(({ fieldWords = [] }) => fieldWords))],
     }),

@@ -1,5 +1,6 @@
 /** Decides which strings that look like template placeholders, such as `${VAR}`, are sent to the cluster literally. */
 
+import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import {
   collectTexts,
@@ -8,10 +9,11 @@ import {
   mayHavePlaceholder,
   readFilledTexts,
   splitAroundPlaceholders,
-  withFilledVariables,
 } from "../../../shared/manifest/placeholders.ts";
-import { isSimulated, type LiveLookupResult, type LiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { isSimulated, type LiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners/owners.ts";
+import { findBase } from "../../../shared/ownership/prediction/history/base.ts";
+import { type FilledMarkers, findFilledMarkers } from "../../../shared/ownership/prediction/history/filledMarkers.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { unknownValuePlaceholder } from "../../desiredState/render/public.ts";
 
@@ -22,27 +24,59 @@ interface Delivery {
   readonly hasDeployer: boolean;
 }
 
-/** Records on the object which of its placeholder-like strings are sent literally. */
-export function withLiteralTexts(
-  object: ManifestObject,
-  answer: LiveLookupResult,
+/** Records on the object which of its texts are filled in before the apply, and which are sent literally. */
+export function resolveMarkers(
+  snapshot: Snapshot,
   { isFinal, hasDeployer }: Delivery,
-): ManifestObject {
-  if (!mayHavePlaceholder(object)) return object;
-  if (isFinal && !object.source.text.includes(unknownValuePlaceholder)) return { ...object, literalTexts: "all" };
-  if (!("live" in answer)) return object;
-  const compared = isSimulated(answer) ? object : withUnappliedVariables(object, answer.live, hasDeployer);
-  return compared !== object || containsPlaceholder(object)
-    ? { ...compared, literalTexts: collectAppliedTexts(answer.live) }
-    : object;
+): { readonly object: ManifestObject; readonly traced?: FilledMarkers | undefined } {
+  const { object, live: answer } = snapshot;
+  if (isFinal && !object.source.text.includes(unknownValuePlaceholder))
+    return { object: mayHavePlaceholder(object) ? { ...object, literalTexts: "all" } : object };
+  if (!("live" in answer)) return { object };
+  const isTraced = !(isFinal || hasDeployer || object.hasMaskedValues || isSimulated(answer));
+  const traced = isTraced ? findFilledMarkers(snapshot, answer.live) : undefined;
+  if (!mayHavePlaceholder(object) && !traced?.filled.size && !traced?.possible.size) return { object };
+  const applied = collectAppliedTexts(answer.live, findBase(snapshot).revision?.manifest);
+  const markers = isSimulated(answer) ? undefined : combineMarkers(snapshot, answer.live, applied, traced, hasDeployer);
+  if (markers === undefined && !containsPlaceholder(object)) return { object };
+  return {
+    object: { ...object, literalTexts: applied, ...(markers && { markers }) },
+    traced: markers?.filled.size ? traced : undefined,
+  };
 }
 
-const collectAppliedTexts = memoize((live: LiveObject) =>
+function combineMarkers(
+  snapshot: Snapshot,
+  live: LiveObject,
+  appliedTexts: ReadonlySet<string>,
+  traced: FilledMarkers | undefined,
+  hasDeployer: boolean,
+): ManifestObject["markers"] {
+  const { object } = snapshot;
+  const isUnapplied = (variable: string): boolean => !collectVariables(appliedTexts).has(variable);
+  const variables = [...collectTexts([object.value])].flatMap(listVariables).filter(isUnapplied);
+  // A marker that has arrived in another place is sent as it is written.
+  const hasNotArrived = (marker: string): boolean => ![...appliedTexts].some((text) => text.includes(marker));
+  const filled = [...(traced?.filled ?? [])].filter(hasNotArrived);
+  const all = new Set([...variables, ...filled, ...[...(traced?.possible ?? [])].filter(hasNotArrived)]);
+  if (all.size === 0) return undefined;
+  const hasRecord = traced !== undefined && findBase(snapshot).record !== undefined;
+  const areVariablesFilled =
+    filled.some((marker) => listVariables(marker).length > 0) ||
+    (!hasDeployer && !hasRecord && seemToBeFilled(object, new Set(variables), live));
+  return { all, filled: new Set([...filled, ...(areVariablesFilled ? variables : [])]) };
+}
+
+function collectAppliedTexts(live: LiveObject, revision: Value | undefined): ReadonlySet<string> {
+  return revision === undefined ? collectLiveTexts(live) : collectTexts([revision], new Set(collectLiveTexts(live)));
+}
+
+const collectLiveTexts = memoize((live: LiveObject) =>
   collectTexts([live.object, readLastAppliedObject(live) ?? null]),
 );
 
-const collectAppliedVariables = memoize(
-  (live: LiveObject): ReadonlySet<string> => new Set([...collectAppliedTexts(live)].flatMap(listVariables)),
+const collectVariables = memoize(
+  (texts: ReadonlySet<string>): ReadonlySet<string> => new Set([...texts].flatMap(listVariables)),
 );
 
 const listLiveLines = memoize(({ object }: LiveObject): readonly string[] => splitLines([...collectTexts([object])]));
@@ -55,28 +89,24 @@ function splitLines(texts: readonly string[]): readonly string[] {
 const maxLineComparisons = 100_000;
 
 /**
- * A variable that never reached the cluster is either filled in, or new in a script. It is taken as filled in if a
- * live line has other text in its place. A text in which such a variable did arrive is a script, and proves nothing.
+ * Without a record, a variable that never reached the cluster is either filled in, or new in a script. It is taken as
+ * filled in if a live line has other text in its place.
+ * A text in which such a variable did arrive is a script, and proves nothing.
  */
-function withUnappliedVariables(object: ManifestObject, live: LiveObject, hasDeployer: boolean): ManifestObject {
+function seemToBeFilled(object: ManifestObject, variables: ReadonlySet<string>, live: LiveObject): boolean {
+  if (variables.size === 0) return false;
   const texts = [...collectTexts([object.value])];
   const textsWithVariables = texts.filter((text) => listVariables(text).length > 0);
-  if (textsWithVariables.length === 0) return object;
-  const isUnapplied = (variable: string): boolean => !collectAppliedVariables(live).has(variable);
-  const names = new Set(textsWithVariables.flatMap(listVariables).filter(isUnapplied));
-  if (names.size === 0) return object;
-  const doubted = { ...object, unappliedVariables: { names, areFilled: false } };
-  if (hasDeployer) return doubted;
-  const filled = withFilledVariables(doubted);
+  const filled = { ...object, markers: { all: variables, filled: variables } };
   const writtenLines = new Set(splitLines(texts));
   const writtenVariables = new Set(textsWithVariables.flatMap(listVariables));
   // A live line with a variable that the file lacks was edited, and not filled in.
   const hasOtherVariable = (line: string): boolean => listVariables(line).some((name) => !writtenVariables.has(name));
   const newLines = listLiveLines(live).filter((line) => !writtenLines.has(line) && !hasOtherVariable(line));
   const isScript = (text: string): boolean => {
-    const variables = listVariables(text);
+    const names = listVariables(text);
     // Many tools fill in only the variables with braces, and leave a script's `$VAR` alone.
-    return !(variables.some(hasBraces) ? variables.filter(hasBraces) : variables).every(isUnapplied);
+    return !(names.some(hasBraces) ? names.filter(hasBraces) : names).every((name) => variables.has(name));
   };
   const templates = splitLines(textsWithVariables.filter((text) => !isScript(text)))
     .map((line) => splitAroundPlaceholders(line, filled))
@@ -84,7 +114,7 @@ function withUnappliedVariables(object: ManifestObject, live: LiveObject, hasDep
   const fitsNewLine = (parts: readonly string[]): boolean =>
     newLines.some((line) => readFilledTexts(line, parts) !== undefined);
   const affordableCount = Math.ceil(maxLineComparisons / Math.max(newLines.length, 1));
-  return templates.slice(0, affordableCount).some(fitsNewLine) ? filled : doubted;
+  return templates.slice(0, affordableCount).some(fitsNewLine);
 }
 
 function hasBraces(variable: string): boolean {

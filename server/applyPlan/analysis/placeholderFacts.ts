@@ -6,23 +6,24 @@ import { mayHavePlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { maskFilledValues } from "../../../shared/masking/filledValues.ts";
 import { maskText } from "../../../shared/masking/tokens.ts";
-import type { RenderFacts } from "../../../shared/ownership/model/renderFacts.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { FilledMarkers } from "../../../shared/ownership/prediction/history/filledMarkers.ts";
+import { listTakers } from "../../../shared/ownership/prediction/takenPlaceholders.ts";
+import { withOwnMemoizedResults } from "../../../shared/util/collections.ts";
 import { disablesSubstitution } from "../../desiredState/deployers/public.ts";
 import { listKeptFields, unknownValuePlaceholder } from "../../desiredState/render/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import { withLiteralTexts } from "./literalTexts.ts";
+import { resolveMarkers } from "./literalTexts.ts";
 
-type ComparedObject = Pick<Snapshot, "object" | "kind" | "live">;
-
+/** Returns the given instance if the object has no placeholder. */
 export function resolvePlaceholders(
   { crds }: Pick<SessionSources, "crds">,
   { path, deployers, rendered }: OpenFile,
-  { object: writtenObject, kind, live }: ComparedObject,
-  renderFacts: RenderFacts | undefined,
-): Pick<Snapshot, "object" | "live" | "filledTexts" | "hasDeployerVariables"> {
+  snapshot: Snapshot,
+): Snapshot {
+  const { object: writtenObject, live, renderFacts } = snapshot;
   const isRenderedWithVariables = renderFacts?.unsetVariables !== undefined;
   const hasVariable = containsVariableSign(writtenObject);
   // An object can opt out of substitution.
@@ -32,15 +33,19 @@ export function resolvePlaceholders(
     !disablesSubstitution(writtenObject.value) &&
     crds.mayHaveSubstitutedVariables(path);
   const isFinal = rendered === "as deployed" && renderFacts?.unknownInputs === undefined;
-  const object =
+  const { object, traced } =
     isRenderedWithVariables || (isFileSubstituted && hasVariable)
-      ? { ...writtenObject, substituted: true }
-      : withLiteralTexts(writtenObject, live, { isFinal, hasDeployer: deployers.length > 0 });
-  return {
-    object: rendered === undefined ? object : withKeptValues(object, live),
-    ...maskLiveObject({ object, kind, live }),
-    ...((isRenderedWithVariables || isFileSubstituted) && { hasDeployerVariables: true }),
-  };
+      ? { object: { ...writtenObject, substituted: true }, traced: undefined }
+      : resolveMarkers(snapshot, { isFinal, hasDeployer: deployers.length > 0 });
+  const hasDeployerVariables = isRenderedWithVariables || isFileSubstituted;
+  const keptObject = rendered === undefined ? object : withKeptValues(object, live);
+  if (keptObject === writtenObject && !hasDeployerVariables && !mayHavePlaceholder(object)) return snapshot;
+  return withOwnMemoizedResults<Snapshot>({
+    ...snapshot,
+    object: keptObject,
+    ...maskLiveObject({ ...snapshot, object }, traced),
+    ...(hasDeployerVariables && { hasDeployerVariables }),
+  });
 }
 
 /** Gives a Secret the masked live values that its chart keeps by `lookup`, in place of their stand-ins. */
@@ -58,13 +63,22 @@ function containsVariableSign({ source: { text }, range }: ManifestObject): bool
   return text.slice(range.start, range.end).includes("${");
 }
 
-function maskLiveObject({ object, kind, live: answer }: ComparedObject): Pick<Snapshot, "live" | "filledTexts"> {
+function maskLiveObject(
+  snapshot: Snapshot,
+  traced: FilledMarkers | undefined,
+): Pick<Snapshot, "live" | "filledTexts" | "lastFill"> {
+  const { object, kind, live: answer } = snapshot;
   // A simulated object has the placeholders of its own revision, and nothing filled in.
   if (!("live" in answer) || isSimulated(answer) || !mayHavePlaceholder(object)) return { live: answer };
   const options = { object, unknownValueText: unknownValuePlaceholder, digest: hashWithProcessKey };
-  const { value, filledTexts } = maskFilledValues(answer.live.object, kind.type, options);
+  const { value, filledTexts, keptPaths } = maskFilledValues(answer.live.object, kind.type, {
+    ...options,
+    appliedLines: traced?.lines,
+    isTaken: (path) => listTakers(snapshot, path).length > 0,
+  });
   return {
     live: value === answer.live.object ? answer : { ...answer, live: { ...answer.live, object: value } },
     ...(filledTexts.length > 0 && { filledTexts }),
+    ...(traced && { lastFill: { manifest: traced.manifest, keptPaths } }),
   };
 }

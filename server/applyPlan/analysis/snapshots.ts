@@ -53,6 +53,7 @@ import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./
 import { createPruneAnalyzer, type RenderWholeUnit } from "./pruning.ts";
 import { findReinstall } from "./reinstalls.ts";
 import type { RemovedObject } from "./removalFindings.ts";
+import { createRevisionFactStore, type RevisionFactStore } from "./revisionFacts.ts";
 import { findScalerNames } from "./scalers.ts";
 import { collectSecondOwners, type SecondOwnerFacts } from "./secondOwners.ts";
 import { judgeStorageClass } from "./storageClasses.ts";
@@ -62,6 +63,7 @@ export interface SnapshotDependencies extends PodPolicySources {
   readonly evidentControllers: EvidentControllerStore;
   readonly dryRunFacts: DryRunFactStore;
   readonly commonChanges: CommonChangeStore;
+  readonly revisionFacts: RevisionFactStore;
 }
 
 export function createSnapshotDependencies(sources: SessionSources, renderUnit: RenderWholeUnit): SnapshotDependencies {
@@ -74,6 +76,7 @@ export function createSnapshotDependencies(sources: SessionSources, renderUnit: 
     evidentControllers: createEvidentControllerStore(sources),
     dryRunFacts: createDryRunFactStore(sources.graph),
     commonChanges: createCommonChangeStore(sources.graph),
+    revisionFacts: createRevisionFactStore(sources),
   };
 }
 
@@ -360,9 +363,12 @@ export function buildSnapshot(
     facts.installsCrdFirst && answer.state === "noSuchKind"
       ? { state: "absent", source: answer.source }
       : fitSimulatedStatus(ignoreOwnersUnlessServerSide(answer, applier), kind);
-  const snapshot = withOwnMemoizedResults<Snapshot>({
+  const revisions = sources.revisionFacts.get(file, effectiveAnswer);
+  const asWritten = withOwnMemoizedResults<Snapshot>({
     document,
-    ...resolvePlaceholders(sources, file, { object: manifestObject, kind, live: effectiveAnswer }, renderFacts),
+    object: manifestObject,
+    live: effectiveAnswer,
+    ...(revisions && { revisions }),
     kind,
     applier,
     earlier: () => history.getEarlierManifests(file, summary),
@@ -392,6 +398,7 @@ export function buildSnapshot(
         ? findOtherTrackingUnit(fallBackToOnlyController(live, file, facts.config), effectiveAnswer.live)
         : undefined,
   });
+  const snapshot = resolvePlaceholders(sources, file, asWritten);
   const likelyManifest = facts.decisiveHistory && findCommittedManifest(snapshot);
   // This comes last, because a copy of the snapshot loses the server's answer.
   return withDryRunFacts(

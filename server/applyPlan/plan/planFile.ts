@@ -130,6 +130,7 @@ export function planFile(
   const notes = [...noteMissingSchemas(objects)];
   if (hasUnreadRelease) notes.unshift(estimatedRemovalsNote);
   if (objects.some(({ admittedPaths, verified }) => admittedPaths && !verified?.accepted)) notes.push(admissionNote);
+  if (objects.some(({ rows }) => rows?.some(({ lacksBase }) => lacksBase))) notes.push(missingBaseNote);
   return {
     objects,
     gaps: [
@@ -212,3 +213,6 @@ function createIdentitySourceMap(context: PlanContext, openFile: OpenFile): Sour
     }),
   };
 }
+
+const missingBaseNote =
+  "the last applied version is not known, so a field that the apply adds may have been removed in the cluster on purpose. The full Git history would tell";

@@ -8,6 +8,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
+import { isGoZeroValue } from "../../../shared/ownership/model/compareValues.ts";
 import { compareLiveValueWithDefault, findDefaultOrigin } from "../../../shared/ownership/model/defaults.ts";
 import { composeFindingMessage, type Finding } from "../../../shared/ownership/model/finding.ts";
 import { findIgnoredField } from "../../../shared/ownership/model/ignoredFields.ts";
@@ -22,7 +23,10 @@ import {
 import { listContestedChanges } from "../../../shared/ownership/owners/ownershipChanges.ts";
 import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import { findAdmissionChange } from "../../../shared/ownership/prediction/admission/changes.ts";
+import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
+import { type DiffRow, findRowsOf } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import {
   findValueMark,
   holdsPrivateValue,
@@ -231,7 +235,7 @@ function describeStringDataEffect(
 ): string[] {
   const { object, kind } = snapshot;
   const liveValue = valueAtPath(live.object, dataPath, kind.type);
-  if (liveValue === undefined) return ["Not in the cluster yet"];
+  if (liveValue === undefined) return [describeMissingField(snapshot, live, dataPath)];
   if (hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
   const sentValue = valueAtPath(mergeStringDataIntoData(object.value), dataPath, kind.type);
   return sentValue === undefined || isMap(sentValue) || equalValues(liveValue, sentValue)
@@ -259,7 +263,7 @@ function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPa
   const ignoredField = findIgnoredField(snapshot, path);
   if (ignoredField !== undefined && !ignoredField.isApplied)
     return [escapeMarkdown(`Apply won't change it: ${ignoredField.because}`)];
-  if (liveValue === undefined) return [describeNewListItem(snapshot, live, path) ?? "Not in the cluster yet"];
+  if (liveValue === undefined) return [describeMissingField(snapshot, live, path)];
   if (sentValue === undefined || equalValues(liveValue, sentValue) || !isAtomicValue(kind.type, path, sentValue))
     return [];
   const { verdict, result } = predict(snapshot);
@@ -273,6 +277,30 @@ function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPa
         : capitalize(change),
     ),
   ];
+}
+
+/** Says why the live object lacks a field of the file. */
+function describeMissingField(snapshot: Snapshot, live: LiveObject, path: FieldPath): string {
+  const { object, kind } = snapshot;
+  const rows = findRowsOf(snapshot, [{ path }]);
+  const value = valueAtPath(object.value, path, kind.type);
+  const hasLiveParent = findExistingPathPrefix(live.object, path, kind.type).length === path.length - 1;
+  if (value !== undefined && isGoZeroValue(value) && hasLiveParent && isEmptyValueKept(snapshot, rows))
+    return "Set by this file: the server stores no empty value";
+  if (wasRemovedInCluster(snapshot, path, rows)) return "Removed in the cluster";
+  return describeNewListItem(snapshot, live, path) ?? "Not in the cluster yet";
+}
+
+function isEmptyValueKept(snapshot: Snapshot, rows: readonly DiffRow[]): boolean {
+  return snapshot.applier.decided && rows.every(({ isChanged }) => !isChanged);
+}
+
+function wasRemovedInCluster(snapshot: Snapshot, path: FieldPath, rows: readonly DiffRow[]): boolean {
+  const [row] = rows;
+  if (row === undefined || !rows.some((candidate) => judgeRow(snapshot, candidate) === "undone")) return false;
+  // An atomic list is one row, whose other items may be the changed ones.
+  const base = findFieldBase(snapshot, row.path);
+  return base.kind === "proven" && findCounterpartValue(snapshot, path, base.manifest) !== undefined;
 }
 
 /** For a field in a new list item, explains which keys distinguish the item from the live ones. */

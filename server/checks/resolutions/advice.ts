@@ -9,7 +9,7 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
-import { type Intent, orderIntents } from "../../../shared/intents.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import { isAppliersSecondaryEntry } from "../../../shared/ownership/owners/owners.ts";
@@ -27,7 +27,7 @@ import { isSecretData } from "../rules/advice/secrets.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { findAdoption } from "./adoption.ts";
-import { dropsOwnEdit, mayBeWrittenByJob, mergesOnlyNotation } from "./dispute.ts";
+import { dropsOwnEdit, mayBeWrittenByJob, mergesOnlyNotation, orderChoices } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
 import { adviseHarmlessForce } from "./harmlessForceAdvice.ts";
@@ -152,7 +152,7 @@ function needsForce({ options }: Proposal): boolean {
 
 function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean): readonly Intent[] {
   const { kind, behavior, field, authorship } = dispute;
-  return orderIntents().filter((intent) => {
+  return orderChoices(dispute).filter((intent) => {
     if (kind === "extra") return isAvailable(intent);
     if (isLastResort(dispute, intent)) return false;
     // A `lookup` is proposed for a patch by hand only if a script may well repeat that patch, as after a failover.

@@ -9,7 +9,8 @@ import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { isCollection, isList, isMap, stringAt } from "../../../shared/fieldpath/value.ts";
-import type { Intent } from "../../../shared/intents.ts";
+import { type Intent, orderIntents } from "../../../shared/intents.ts";
+import { differsOnlyInNotation } from "../../../shared/ownership/model/compareValues.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { CommitHistory } from "../../../shared/ownership/model/history.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -22,7 +23,7 @@ import { isCertificateInjection } from "../../../shared/ownership/prediction/fie
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { findAuthorship } from "../../../shared/ownership/prediction/history/authorship.ts";
-import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
+import { findFieldBase, listPossibleBases } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { hasOwnChange, isEditedByUser } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { listRespellings, withLiveNotation } from "../../../shared/ownership/prediction/history/normalization.ts";
@@ -173,6 +174,33 @@ export function dropsOwnEdit(
 export function mayDropUnknownEdit({ snapshot, field }: Dispute, intent: Intent): boolean {
   const keepsTheirs = intent === "take-theirs" || intent === "leave" || intent === "merge";
   return keepsTheirs && findFieldBase(snapshot, field.path).kind === "unproven";
+}
+
+/**
+ * Whether the live value would replace one of the file's that no version from the time of the last apply vouches for.
+ * An edit that is committed and not applied yet looks the same.
+ */
+export function mayOverwriteUnknownEdit({ snapshot, kind, field }: Dispute): boolean {
+  const { path, sent, live } = field;
+  if (kind === "extra" || sent === undefined || onlyAddsTo(sent, live) || differsOnlyInNotation(snapshot, field))
+    return false;
+  return listPossibleBases(snapshot, path).length === 0;
+}
+
+/** Without a base, a merge is the union of both sides, which brings back what they removed. So it is not first. */
+export function orderChoices(dispute: Dispute, recommended?: Intent): readonly Intent[] {
+  const intents = orderIntents(recommended);
+  if (recommended === "merge" || !mayRestoreRemovedPart(dispute)) return intents;
+  return intents
+    .filter((intent) => intent !== "merge")
+    .flatMap((intent) => (intent === "leave" ? ["merge", intent] : intent));
+}
+
+/** Whether a merge keeps a part of the file that the live value lacks, and nothing shows which side changed that. */
+export function mayRestoreRemovedPart({ snapshot, kind, field }: Dispute): boolean {
+  if (kind !== "conflict" && kind !== "overwrite") return false;
+  if (findFieldBase(snapshot, field.path).kind === "proven") return false;
+  return listFieldHunks(snapshot, field).some(({ live }) => live === undefined);
 }
 
 /** Whether the live value has all of the user's items, and the user has removed none that it would bring back. */

@@ -10,6 +10,7 @@ import { findContestedField } from "../../../shared/ownership/prediction/contest
 import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findLeftovers } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { toRowField } from "../../../shared/ownership/prediction/fields/rowFields.ts";
+import { listTakenPlaceholders } from "../../../shared/ownership/prediction/placeholderConflicts.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import type { DiffRow } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findRowsOf } from "../../../shared/ownership/prediction/threeWayDiff/rows.ts";
@@ -30,7 +31,9 @@ export type DisputeSubject = Pick<Dispute, "kind" | "field" | "leftovers">;
 /** Undefined if the field has no two sides to choose from. A refusal comes first, since nothing else happens then. */
 export function findDisputeSubject(snapshot: Snapshot, path: FieldPath): DisputeSubject | undefined {
   const rows = findRowsOf(snapshot, [{ path }]);
-  const contested = findContestedField(snapshot, path);
+  const contested =
+    findContestedField(snapshot, path) ??
+    listTakenPlaceholders(snapshot).find(({ conflict }) => equalPaths(conflict.path, path));
   if (contested?.taken === false) return { kind: "conflict", field: contested.conflict, leftovers: [] };
   const exclusion = findExclusion(snapshot, path);
   if (exclusion !== undefined) return exclusion;

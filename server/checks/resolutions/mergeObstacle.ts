@@ -18,6 +18,8 @@ export function explainMergeObstacle({ snapshot, kind, field, authorship }: Disp
       return "both changes together would allow what one side revoked, or neither allowed";
     case "overlaps":
       return "both sides changed the same lines, or adjacent ones";
+    case "positional":
+      return "they added, removed or moved an argument whose meaning may depend on its position";
     case "tooLarge":
       return "the value is too large to merge quickly";
   }

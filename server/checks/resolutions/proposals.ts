@@ -22,7 +22,9 @@ import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction
 import { getValueToKeep } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
+import { mayReplaceMarker } from "../../../shared/ownership/prediction/history/unchangedWords.ts";
 import { hasUnpassedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
+import { maySendLiveValue } from "../../../shared/ownership/prediction/placeholderValues.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import {
   findExclusiveFieldPair,
@@ -60,6 +62,7 @@ import type { ApplyOption, Dispute, Proposal, Steps } from "./model.ts";
 import { keepPolicyInstruction } from "./secretPlaceholders.ts";
 import { listAnchorPartners } from "./sharedTexts.ts";
 import { withApplyOptions } from "./steps.ts";
+import { listFieldsSwappedIn } from "./swappedFields.ts";
 import { adviseOnUndoneRestart } from "./undoneRestart.ts";
 import { withoutDefaults } from "./withoutDefaults.ts";
 
@@ -94,9 +97,18 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
         proposals: [],
         refusal: "force would also undo the post-renderer's patches, whose flags the upgrade lacks",
       };
-    const refusals = proposals.map((proposal) => findProposalRefusal(dispute, proposal));
+    const refusals = proposals.map(
+      (proposal) => findProposalRefusal(dispute, proposal) ?? explainUntakenChange(dispute, proposal),
+    );
     return { proposals: proposals.filter((_, index) => refusals[index] === undefined), refusal: refusals[0] };
   });
+}
+
+/** Take theirs may drop an edit of the user's, but not a text that may as well be a marker. */
+function explainUntakenChange({ snapshot, field }: Dispute, { intent, writes }: Proposal): string | undefined {
+  return intent === "take-theirs" && writes !== undefined && mayReplaceMarker(snapshot, field)
+    ? "it would also replace a text that they did not change, and that your pipeline may fill in"
+    : undefined;
 }
 
 /** Undefined unless a program has taken the field, since force ends any other conflict over it. */
@@ -245,7 +257,7 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
   const { snapshot, field } = dispute;
   const { path, live, sent } = field;
   if (isSuppliedByCluster(snapshot, field) || isInjectedCertificate(snapshot, path)) return [];
-  if (live === undefined) return judgeDisputedRemoval(dispute).need === undefined ? [{ leaving: "removal" }] : [];
+  if (live === undefined) return judgeDisputedRemoval(dispute).need === undefined ? [proposeTheirRemoval(dispute)] : [];
   if (live === null || sent === undefined || equalValues(live, sent)) return [];
   return [
     withCoupledWrites(
@@ -253,6 +265,14 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
       listPartnersOfLiveValue(dispute),
     ),
   ];
+}
+
+/** What they put in a removed field's place goes with the removal, or the file would end with neither. */
+function proposeTheirRemoval({ snapshot, field }: Dispute): Steps {
+  const additions = listFieldsSwappedIn(snapshot, field.path);
+  if (additions.length === 0) return { leaving: "removal" };
+  const writes = additions.map((addition) => ({ path: addition.path, value: getValueToKeep(snapshot, addition) }));
+  return { writes, displaced: [field.path], coupled: writes.map(({ path }) => path) };
 }
 
 function withAnchorPartners(snapshot: Snapshot, steps: Steps): Steps {
@@ -304,7 +324,7 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   const { path, live, sent, managers } = field;
   const { merged } = authorship;
   if (merged === undefined || live === undefined || sent === undefined) return [];
-  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return [];
+  if (isFilledByClusterIfOmitted(snapshot, path, managers) || maySendLiveValue(snapshot, path, live)) return [];
   // Skip a merge that combines nothing: the merged value equals either the live value, or the file's value plus the
   // server's defaults.
   const addsNothing = dispute.respellings.length === 0 && isStoredAs(snapshot, path, sent, merged);

@@ -11,7 +11,7 @@ import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { areAllAutomaticWriters } from "../../../shared/ownership/owners/roles.ts";
 import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { movesOnlyAddedItem } from "../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
-import { dropsOwnEdit } from "./dispute.ts";
+import { dropsOwnEdit, mayOverwriteUnknownEdit } from "./dispute.ts";
 import { type FieldToLeave, isControllersField } from "./leaveField.ts";
 import type { Dispute } from "./model.ts";
 import { listProposals } from "./proposals.ts";
@@ -77,6 +77,7 @@ function judgeIntent({ dispute, intent }: IntentChoice, consent: Consent): strin
   if (consent === "list") return proposal?.resetsOnce ? "the next apply resets it once" : cost;
   // A commit may not be applied yet. A merge keeps it.
   if (intent !== "merge" && !authorship.hasOwnEdit && mayDropOwnEdit(dispute)) return "your own edit of it may go too";
+  if (intent === "take-theirs" && mayOverwriteUnknownEdit(dispute)) return "your own edit of it may go too";
   return proposal?.isLastResort ? (cost ?? "nobody would keep it up to date") : undefined;
 }
 

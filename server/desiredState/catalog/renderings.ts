@@ -132,7 +132,7 @@ export function isFullyTraced({ release, rendering }: RenderedUnit): boolean {
   return release === undefined && rendering.isFullyTraced === true;
 }
 
-export interface UnitEdits extends Required<Pick<RenderContext, "trace">> {
+export interface UnitEdits extends Required<Pick<RenderContext, "trace">>, Pick<RenderContext, "restoredFiles"> {
   /** The new texts of the edited files, by path. Under `flagValuesName`, the values that flags are to pass. */
   readonly texts: ReadonlyMap<string, string>;
 }

@@ -145,11 +145,11 @@ export function createUnitRenderer(
   function renderEdited(
     unit: ApplyUnit,
     { tracedText: _, ...context }: UnitRenderContext,
-    { texts, trace }: UnitEdits,
+    { texts, trace, restoredFiles }: UnitEdits,
   ): Promise<RenderedUnit> {
     if (texts.size === 0) return render(unit, { ...context, trace });
     const open = new Map([...(context.open ?? []), ...texts]);
-    return renderUnit(unit, { ...context, trace, open, parents: undefined, isTrial: true });
+    return renderUnit(unit, { ...context, trace, open, restoredFiles, parents: undefined, isTrial: true });
   }
 
   function renderAncestors({ parent }: ApplyUnit, context: UnitRenderContext): Promise<readonly RenderedUnit[]> {

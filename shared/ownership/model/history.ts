@@ -1,5 +1,6 @@
-/** What Git knows of one object: the commits of its file or unit, and its manifest in each. */
+/** What is known of an object's past: its manifest in the commits of its file or unit, and a workload's revisions. */
 
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import type { Value } from "../../fieldpath/value.ts";
 
 export interface HistoryCommit {
@@ -70,6 +71,22 @@ export interface HistoryRequest {
    * as its key. A plain file whose commits have none of these words never had the fields.
    */
   readonly fieldWords?: readonly string[];
+}
+
+/** A pod template that a workload has had. */
+export interface Revision {
+  readonly revision: number;
+  readonly template: Value;
+  /** Undefined for a rollback, and if the revision's creation may not be the start of this rollout. */
+  readonly startedAt: string | undefined;
+}
+
+/** What follows from knowing what a pipeline has filled in at the last apply. */
+export interface LastFill {
+  /** The tool's record or the applied revision, with the file's markers in place of what was filled in. */
+  readonly manifest: Value | undefined;
+  /** The fields that others have taken, and whose live value the file gives if the same is filled in again. */
+  readonly keptPaths: readonly FieldPath[];
 }
 
 /** The versions of an object that the checked-out branch has had since some time. */

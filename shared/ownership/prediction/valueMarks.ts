@@ -84,12 +84,21 @@ function replacesPlaceholder({ object: written, kind }: Snapshot, { path, value 
   const replacedPath = isCollection(existing) ? path : existingPath;
   if (!hasPlaceholderAtOrBelow(object, replacedPath, kind.type)) return false;
   const placeholders = [...collectLines(valueAtPath(object.value, path, kind.type))].filter((line) =>
-    object.unappliedVariables === undefined
-      ? nameContainsPlaceholder(line)
-      : stringHasPlaceholder(object, line, undefined),
+    object.markers === undefined ? nameContainsPlaceholder(line) : stringHasPlaceholder(object, line, undefined),
   );
   const lines = collectLines(value);
-  return placeholders.length === 0 || placeholders.some((line) => !lines.has(line));
+  const writtenLines = collectLines(valueAtPath(object.value, path, kind.type));
+  // A deletion copies no live value.
+  if (placeholders.length > 0 && [...lines].every((line) => writtenLines.has(line))) return false;
+  const newLines = [...lines].filter((line) => !writtenLines.has(line));
+  const keepsMarkers = (line: string): boolean => {
+    const markers = readFilledTexts(line, splitAroundPlaceholders(line, object)) ?? [];
+    return markers.length > 0 && newLines.some((newLine) => markers.every((marker) => newLine.includes(marker)));
+  };
+  const lostLines = placeholders.filter((line) => !lines.has(line));
+  return (
+    placeholders.length === 0 || lostLines.length * newLines.length > maxSearches || !lostLines.every(keepsMarkers)
+  );
 }
 
 function mayHoldFilledText(snapshot: Snapshot, write: FieldValueWrite): boolean {

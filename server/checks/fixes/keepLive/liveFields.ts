@@ -31,6 +31,7 @@ import {
   splitDifference,
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
+import { isChangedAtPlaceholder } from "../../../../shared/ownership/prediction/takenPlaceholders.ts";
 import { listDiffRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { isSameStoredValue } from "../../../../shared/ownership/prediction/threeWayDiff/storedForm.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
@@ -182,10 +183,8 @@ export function listValuesSetByHand(snapshot: Snapshot): readonly DifferingField
     if (written === undefined || theirs === undefined || isSameStoredValue(snapshot, path, mine, theirs)) return false;
     if (isDeployerMetadata(path) || isBookkeepingField(path) || findIgnoredField(snapshot, path)?.isApplied === false)
       return false;
-    return (
-      holders.some((holder) => getManagerRole(snapshot, holder) === "hand") &&
-      !mayResolveToLiveValue(object, path, kind.type, theirs)
-    );
+    const isChanged = !mayResolveToLiveValue(object, path, kind.type, theirs) || isChangedAtPlaceholder(snapshot, path);
+    return isChanged && holders.some((holder) => getManagerRole(snapshot, holder) === "hand");
   });
   const additions = findLeftovers(snapshot).filter(({ role }) => role === "hand");
   return [

@@ -3,9 +3,11 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
 import { differsFromOthers, listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { listTakenPlaceholders } from "../../../../shared/ownership/prediction/placeholderConflicts.ts";
 import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
+import { nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatOwnerNames, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import type { RowFinding, Rule, RuleFinding } from "../rule.ts";
 import { describeConflict } from "./conflictMessages.ts";
@@ -19,6 +21,9 @@ import { describeConflict } from "./conflictMessages.ts";
  *
  * If it is [not known who applies the file](../configure.md#say-who-applies-a-file), and another manager owns the
  * field whichever likely tool does, this is a warning.
+ *
+ * It is a warning too if another manager has taken a field in which the file has a
+ * [placeholder](../kubectl.md#placeholders): the apply fails unless your pipeline fills in their value.
  *
  * If the other manager is a tool that used to deploy this object, [remove that
  * manager](../field-still-there.md#2-remove-the-old-manager) with the finding's command. That ends all conflicts with
@@ -56,6 +61,8 @@ export const applyConflict: Rule = {
         verdict: getServerSideFailureVerdict(snapshot),
         ...describeConflict(snapshot, conflict),
       });
+    for (const { conflict, taken } of listTakenPlaceholders(snapshot))
+      if (!taken) report(describeTakenPlaceholder(snapshot, conflict, taken));
   },
 };
 
@@ -94,6 +101,20 @@ function reportUnavoidableConflicts(snapshot: Snapshot, report: (finding: RuleFi
 
 function listForeignConflicts(snapshot: Snapshot): readonly FieldConflict[] {
   return predict(snapshot).conflicts.filter(({ managers }) => !isSelfConflict(snapshot, managers));
+}
+
+export function describeTakenPlaceholder(snapshot: Snapshot, field: FieldConflict, isOverwritten: boolean): RowFinding {
+  const owner = formatOwnerNames(snapshot, field.managers);
+  const name = nameFieldBriefly(field.path);
+  const condition = "unless the live value is filled in";
+  return {
+    ...locateConflict(snapshot, field),
+    severity: "warning",
+    certainty: { kind: "serverDecides", reason: "it depends on what is filled in" },
+    ...(isOverwritten
+      ? { verdict: "changes", detail: `undo ${owner} on ${name}, ${condition}` }
+      : { verdict: "failsIf", detail: `on ${name}, which ${owner} has taken, ${condition}` }),
+  };
 }
 
 /** Builds the properties that all findings about a conflict or an overwrite share. */

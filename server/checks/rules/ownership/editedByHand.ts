@@ -12,6 +12,7 @@ import {
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { wasInFilesAtWriteOf } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { findRemoval } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import { listTakenPlaceholders } from "../../../../shared/ownership/prediction/placeholderConflicts.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
@@ -25,7 +26,7 @@ import { describeRemovalHarm } from "../retirement/protectedFields.ts";
 import type { RowFinding, Rule } from "../rule.ts";
 import { makesOnlyOwnChange, rateRow } from "../threeWayDiff/severity.ts";
 import { describeChangedKey, findChangedKeys } from "../validity/changedKeys.ts";
-import { locateConflict } from "./applyConflict.ts";
+import { describeTakenPlaceholder, locateConflict } from "./applyConflict.ts";
 import { describeFieldOverwrite } from "./overwriteMessages.ts";
 
 /**
@@ -58,6 +59,9 @@ export const editedByHand: Rule = {
     for (const field of listOverwrittenFields(snapshot))
       if (isManualEdit(snapshot, field.managers) && !makesOnlyOwnChange(snapshot, field))
         report(describeRevertedManualEdit(snapshot, field));
+    for (const { conflict, taken } of listTakenPlaceholders(snapshot))
+      if (taken && isManualEdit(snapshot, conflict.managers))
+        report(describeTakenPlaceholder(snapshot, conflict, taken));
     for (const change of findChangedKeys(snapshot))
       if (!change.failsApply) report(describeChangedKey(snapshot, change));
     for (const group of groupAddedFields(snapshot)) report(describeAddedFields(snapshot, group));
@@ -105,7 +109,7 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
 const independentMapNames: readonly string[] = ["data", "binaryData", "labels", "annotations"];
 
 /** Whether the field is a key that does not depend on the others of its map. */
-function isKeyOfMap({ path }: Leftover): boolean {
+export function isKeyOfMap({ path }: Pick<Leftover, "path">): boolean {
   const parent = path.at(-2);
   return parent?.kind === "field" && independentMapNames.includes(parent.name);
 }

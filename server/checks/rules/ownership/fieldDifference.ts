@@ -14,6 +14,7 @@ import type { FieldValueChange } from "../../../../shared/ownership/wording/chan
 import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
 import { formatLineNumbers, getItemDisplayName } from "../../../../shared/ownership/wording/hunkText.ts";
 import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
 
 export type DifferenceSummary =
@@ -140,8 +141,25 @@ function summarizeParts(snapshot: Snapshot, change: FieldValueChange): Differenc
   const [onlyName] = outerParts.size === 1 ? outerParts.values() : [];
   const name = onlyName === undefined ? undefined : joinNames([onlyName]);
   return name === undefined
-    ? { ...summary, shape: "changedParts", parts: formatCount(outerParts.size, noun) }
+    ? {
+        ...summary,
+        shape: "changedParts",
+        parts: formatCount(outerParts.size - countReplacedItems(hunks, allHunks), noun),
+      }
     : { ...summary, shape: "changedPart", parts: name };
+}
+
+/** Counts the scalars that only the live list has, and in whose place the file has another. */
+function countReplacedItems(hunks: readonly Hunk[], allHunks: readonly Hunk[]): number {
+  const counted = new Set(hunks);
+  const getIndex = ({ path: [step] }: Hunk): number => (step?.kind === "index" ? Number(step.index) : 0);
+  // An item's place is the number of common items before it.
+  const listPlaces = (side: "file" | "live"): readonly number[] =>
+    allHunks
+      .filter((hunk) => isOutermostItem(hunk) && hunk[side] !== undefined)
+      .flatMap((hunk, position) => (counted.has(hunk) && !isCollection(hunk[side]) ? getIndex(hunk) - position : []));
+  const livePlaces = groupBy(listPlaces("live"), (place) => place);
+  return listPlaces("file").filter((place) => livePlaces.get(place)?.pop() !== undefined).length;
 }
 
 function findAuthor(hunks: readonly Hunk[]): PartDifference["changedBy"] {

@@ -3,13 +3,14 @@ import { classifyManager, isManualEdit } from "../../../../shared/ownership/owne
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { lacksOnlyDroppedZeroValues } from "../../../../shared/ownership/prediction/fields/droppedZeroValues.ts";
 import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { listTakenPlaceholders } from "../../../../shared/ownership/prediction/placeholderConflicts.ts";
 import { explainEquivalentValues } from "../../../../shared/ownership/wording/changeText.ts";
 import { willBeWrittenBack } from "../advice/filledFields.ts";
 import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
 import type { Rule } from "../rule.ts";
 import { makesOnlyOwnChange } from "../threeWayDiff/severity.ts";
-import { locateConflict } from "./applyConflict.ts";
+import { describeTakenPlaceholder, locateConflict } from "./applyConflict.ts";
 import { describeFieldOverwrite } from "./overwriteMessages.ts";
 
 /**
@@ -50,6 +51,9 @@ export const takesOver: Rule = {
   check(snapshot, _prediction, report) {
     for (const finding of [...describeOverwrittenSecretKeys(snapshot), ...describeReplacedSecret(snapshot)])
       report(finding);
+    for (const { conflict, taken } of listTakenPlaceholders(snapshot))
+      if (taken && !isManualEdit(snapshot, conflict.managers))
+        report(describeTakenPlaceholder(snapshot, conflict, taken));
     const { applier } = snapshot;
     const isClientSideApply = applier.decided && applier.with !== "server-side";
     for (const conflict of listOverwrittenFields(snapshot)) {

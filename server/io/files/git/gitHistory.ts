@@ -9,14 +9,18 @@ import { toSlashes } from "../findFiles.ts";
 import { decodeText } from "../textEncoding.ts";
 import type { ListedCommit } from "./commitLists.ts";
 import { listCommits, listCommitsOfEach } from "./commitLists.ts";
+import { createFormerNameFinder } from "./formerFiles.ts";
 import { findLocalGit, type GitOptions, type LocalGit, readGitObjects } from "./git.ts";
 
 export interface GitHistory extends Pick<CommitHistory, "commits" | "isComplete"> {
   /**
    * Reads the files at the given commits, and returns the texts by commit ID and then by file. A file that does not
-   * exist in a commit is omitted, and so is a commit that cannot be read.
+   * exist in a commit is omitted, and so is a commit that cannot be read. Files that were renamed or deleted since are
+   * included under their former names.
    */
   readTexts(commitIds: readonly string[]): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>>;
+  /** Reads other files of the repository at one commit, as far as it has them. */
+  readOtherTexts(commitId: string, files: readonly string[]): Promise<ReadonlyMap<string, string> | undefined>;
   /** Whether a commit removes lines from a file that may hold manifests. True if git fails. */
   removesLines(commitId: string): Promise<boolean>;
 }
@@ -66,10 +70,14 @@ export function createHistoryReader(root: string, options: Pick<GitOptions, "roo
   });
   /** A unit is planned up to three times in a run, and listing the commits of its files walks the whole history. */
   const listsByNames = new Map<string, ReturnType<typeof listLastCommits>>();
+  const findFormerNames = createFormerNameFinder(git);
   let mergeCheck: Promise<MergeCheck> | undefined;
 
+  const nameFiles = (files: readonly string[]): ReadonlyMap<string, string> =>
+    new Map(files.map((file) => [file, toSlashes(path.relative(root, file))]));
+
   async function listCommitsOfFiles(files: readonly string[]): Promise<FileCommits> {
-    const namesByFile = new Map(files.map((file) => [file, toSlashes(path.relative(root, file))]));
+    const namesByFile = nameFiles(files);
     const isListable = files.length > 0 && !files.some((file) => /[\r\n]/.test(file));
     if (!isListable) return { namesByFile, listed: [] };
     // A build records its files in the order in which their reads end.
@@ -78,8 +86,19 @@ export function createHistoryReader(root: string, options: Pick<GitOptions, "roo
     return { namesByFile, listed: listed ?? [] };
   }
 
-  const toHistory = async ({ namesByFile, listed }: FileCommits): Promise<GitHistory | undefined> => {
-    if (listed.length === 0) return undefined;
+  async function withFormerFiles(commits: FileCommits): Promise<FileCommits> {
+    const { near, all } = await findFormerNames([...commits.namesByFile.values()], commits.listed);
+    const addFiles = (names: readonly string[]): readonly string[] => [
+      ...commits.namesByFile.keys(),
+      ...names.map((name) => path.join(root, name)),
+    ];
+    const { listed } = near.length === 0 ? commits : await listCommitsOfFiles(addFiles(near));
+    return { namesByFile: nameFiles(addFiles(all)), listed };
+  }
+
+  const toHistory = async (commits: FileCommits): Promise<GitHistory | undefined> => {
+    if (commits.listed.length === 0) return undefined;
+    const { namesByFile, listed } = await withFormerFiles(commits);
     const isShallow = listed.some(({ isGrafted }) => isGrafted);
     // A shallow clone lacks the merge base with the default branch, so no commit counts as merged there. If the only
     // commit is the root commit, it counts as merged, since every branch has it.
@@ -99,6 +118,10 @@ export function createHistoryReader(root: string, options: Pick<GitOptions, "roo
       commits: listed.slice(0, maxCommits).map(toCommit),
       isComplete: !isShallow && listed.length <= maxCommits,
       readTexts: (commitIds) => readTexts(git, readObjects, namesByFile, commitIds),
+      async readOtherTexts(commitId, files) {
+        if (files.some((file) => /[\r\n]/.test(file))) return undefined;
+        return (await readTexts(git, readObjects, nameFiles(files), [commitId])).get(commitId);
+      },
       removesLines: (commitId) => removesLines(git, commitId),
     };
   };

@@ -11,14 +11,11 @@ import { fieldPath } from "../../../fieldpath/pathElement.ts";
 import { has } from "../../../fieldpath/set.ts";
 import { asMap, isMap, stringAt, type Value, valueAt, withEntry } from "../../../fieldpath/value.ts";
 import { groupBy } from "../../../util/collections.ts";
+import type { Revision } from "../../model/history.ts";
 import { revisionAnnotation } from "../deployers.ts";
 import { findControllerReference } from "../origin/owningResource.ts";
 
-export interface Rollout {
-  readonly revision: number;
-  readonly template: Value;
-  /** Undefined for a rollback, and if the revision's creation may not be the start of this rollout. */
-  readonly startedAt: string | undefined;
+export interface Rollout extends Revision {
   readonly isRollback: boolean;
 }
 
@@ -39,6 +36,15 @@ const maxWholeHistoryLength = 1_980;
 export function findRevisionKind(object: Value): RevisionKind | undefined {
   const isBuiltIn = stringAt(object, "apiVersion") === "apps/v1";
   return isBuiltIn ? revisionKindsByWorkload.get(stringAt(object, "kind") ?? "") : undefined;
+}
+
+/** Changes with the spec, and again when the controller has made a revision of it, but not with the pods' status. */
+export function identifyRolloutState(workload: Value): string {
+  return [
+    valueAt(workload, "metadata", "generation"),
+    valueAt(workload, "status", "observedGeneration"),
+    valueAt(workload, "metadata", "annotations", revisionAnnotation),
+  ].join(" ");
 }
 
 /**

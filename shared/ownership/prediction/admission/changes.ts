@@ -18,6 +18,7 @@ import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapsho
 import { findAppliersManagedFieldsEntry, findAtomicAncestor } from "../../owners/owners.ts";
 import { isPartialManifest } from "../completeness.ts";
 import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
+import { wasRolledOut } from "../history/appliedRevision.ts";
 import { findBase } from "../history/base.ts";
 import { isSameValue, wasInFiles } from "../history/fieldBase.ts";
 import { isSentAsWritten } from "../history/lastWrite.ts";
@@ -48,9 +49,9 @@ function weighField(snapshot: Snapshot, live: LiveObject, path: FieldPath): Admi
   const recurring = changes.find((change) => readDryRun(snapshot, change) ?? hasSecondSign(snapshot, live, change));
   if (recurring !== undefined) return { ...recurring, recurs: true };
   // Without any evidence of the last apply, a difference is most likely the user's own edit.
-  const doubtful = changes.findLast(
-    (change) => change.evidence !== "assumed" || resemblesAdmission(snapshot, live, change),
-  );
+  const doubtful = changes
+    .filter(({ sent }) => !wasRolledOut(snapshot, path, (value) => isSameValue(snapshot, path, sent, value)))
+    .findLast((change) => change.evidence !== "assumed" || resemblesAdmission(snapshot, live, change));
   return doubtful && { ...doubtful, recurs: false };
 }
 

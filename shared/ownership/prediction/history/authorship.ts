@@ -5,6 +5,7 @@
 
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
+import { mayResolveToLiveValue } from "../../../manifest/placeholders.ts";
 import { compareLiveValueWithDefault } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../../owners/owners.ts";
@@ -12,9 +13,9 @@ import { getManagerRole } from "../../owners/roles.ts";
 import type { FieldValueChange } from "../../wording/changeText.ts";
 import { mayDifferByAdmission } from "../admission/changes.ts";
 import { hasUnpassedPatch } from "../patchedFields.ts";
+import { findUnknownInputAffecting } from "../unknownInputs.ts";
 import { readStoredValue } from "./earlierVersions.ts";
 import { findFieldBase, isSameValue } from "./fieldBase.ts";
-import { isFilledInLater } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { hasOnlyOwnChanges, isEditedByUser, mergeChange } from "./mergeBase.ts";
 
@@ -56,7 +57,7 @@ function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Author
   const written = readStoredValue(snapshot, snapshot.object.value, path);
   // A value that the deployer adds or fills in appears in no version of the file, so the file's history cannot show who
   // changed it.
-  const isFromDeployer = (written === null && (change.sent ?? null) !== null) || isFilledInLater(snapshot, path);
+  const isFromDeployer = (written === null && (change.sent ?? null) !== null) || mayBeFilledIn(snapshot, change);
   if (fieldBase.kind === "unproven" || isFromDeployer || mayDifferByAdmission(snapshot, path))
     return { ...known, changedBy: "unknown", evidence: undefined };
 
@@ -71,6 +72,14 @@ function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Author
   if (isSameValue(snapshot, path, base, live) || (base === null && isUntouchedDefault(snapshot, path)))
     return { ...known, changedBy: "me", evidence, merged: merge && change.sent };
   return { ...known, changedBy: base !== null && merge?.hasConflict === false ? "both-apart" : "both-same", evidence };
+}
+
+/** Whether the live value may differ from the file's only by what is filled in at apply time. */
+function mayBeFilledIn(snapshot: Snapshot, { path, live }: FieldValueChange): boolean {
+  const { object, kind } = snapshot;
+  return (
+    findUnknownInputAffecting(snapshot, path) !== undefined || mayResolveToLiveValue(object, path, kind.type, live)
+  );
 }
 
 /** Whether both sides changed a list, map or text, and the file already has every hunk of the other side. */

@@ -1,6 +1,7 @@
 /**
- * Finds an object's base: what its deployer last applied. That is the tool's own record, or else a commit that agrees
- * with the fields that the tool still owns, or else unknown. `fieldBase.ts` reads one field of the result.
+ * Finds an object's base: what its deployer last applied. That is the tool's own record, or else the revision of its
+ * pod template, or else a commit that agrees with the fields that the tool still owns, or else unknown.
+ * `fieldBase.ts` reads one field of the result.
  *
  * Invariant: no other function reads commits to learn what was applied, and only `readToolRecord` reads the record.
  */
@@ -10,12 +11,14 @@ import { memoize } from "../../../util/collections.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { readToolRecord } from "../../owners/toolRecord.ts";
 import { type AppliedVersions, findAppliedCommits, nothingFound } from "./appliedCommits.ts";
+import { type AppliedRevision, findAppliedRevision } from "./appliedRevision.ts";
 import { fitsLastWrite } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
 
 export interface Base {
   /** The manifest in Helm's release, or in a last-applied annotation that this deployer keeps current. */
   readonly record: Value | undefined;
+  readonly revision: AppliedRevision | undefined;
   /** The versions of the user's files that may have been applied last. */
   readonly files: AppliedVersions;
   /** All known earlier versions of the user's files, applied or not: the editor's, then Git's, each newest first. */
@@ -27,6 +30,7 @@ export interface Base {
 /** Memoized. The parts that come from Git are lazy, and follow the history as more of it is read. */
 export const findBase: (snapshot: Snapshot) => Base = memoize((snapshot) => ({
   record: readRecord(snapshot),
+  revision: findAppliedRevision(snapshot),
   get files() {
     return findAppliedVersions(snapshot, snapshot.object);
   },

@@ -30,7 +30,9 @@ import {
   isAppliersSecondaryEntry,
   isAtomicCollection,
 } from "../../owners/owners.ts";
+import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
 import { listOtherHolders } from "../otherHolders.ts";
+import { isInPodTemplate } from "./appliedRevision.ts";
 import { findBase } from "./base.ts";
 import { listKnownValues, listReplacedValues, listValuesAtLastWrite, readStoredValue } from "./earlierVersions.ts";
 import { findFormerItemPath } from "./formerKeys.ts";
@@ -48,6 +50,8 @@ export interface ProvenBase {
   readonly evidence: string;
   /** Set if no version in Git fits the last write. The value has never changed there, but may never have been sent. */
   readonly mayBeUnapplied?: true;
+  /** Set if the value is what arrived in the cluster, and so has whatever was filled in on the way. */
+  readonly isRecorded?: true;
 }
 
 export type FieldBase =
@@ -82,7 +86,12 @@ function findAppliedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
     recorded !== undefined && (shared === undefined || isSameValue(snapshot, path, recorded.value, shared.value));
   const proven = isRecordValid ? recorded : shared;
   if (proven === undefined)
-    return findOwnedBase(snapshot, path) ?? findUnappliedBase(snapshot, path) ?? findCommittedBase(snapshot, path);
+    return (
+      findOwnedBase(snapshot, path) ??
+      findUnappliedBase(snapshot, path) ??
+      findRevisionBase(snapshot, path) ??
+      findCommittedBase(snapshot, path)
+    );
   if (findFailedRevision(snapshot) !== undefined && isOnlyAppliers(snapshot, path))
     return findOwnedBase(snapshot, path) ?? { kind: "unproven", candidates: [proven.value] };
   return proven;
@@ -134,6 +143,13 @@ export function listUnreadSinceHotfix(snapshot: Snapshot, path: FieldPath): read
 export function listPossibleBases(snapshot: Snapshot, path: FieldPath): readonly Value[] {
   const base = findFieldBase(snapshot, path);
   return base.kind === "proven" ? [base.value] : listValuesAtLastWrite(snapshot, path);
+}
+
+/** Whether an earlier apply may have sent a field of the file, since nothing shows what it sent. */
+export function mayHaveBeenApplied(snapshot: Snapshot, path: FieldPath): boolean {
+  const base = findFieldBase(snapshot, path);
+  if (base.kind === "proven" || findLastWrite(snapshot) === undefined) return false;
+  return base.candidates.length === 0 || base.candidates.some((value) => value !== null);
 }
 
 /**
@@ -205,10 +221,33 @@ function isEmpty(value: Value): boolean {
 }
 
 function findRecordedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
-  const manifest = findBase(snapshot).record;
-  if (manifest === undefined) return undefined;
+  const { record } = findBase(snapshot);
+  if (record === undefined) return undefined;
+  const manifest = snapshot.lastFill?.manifest ?? record;
   const evidence = isInLastRelease(snapshot) ? "Helm's release" : "the last-applied annotation";
-  return { kind: "proven", value: readStoredValue(snapshot, manifest, path), manifest, evidence };
+  return { kind: "proven", value: readStoredValue(snapshot, manifest, path), manifest, evidence, isRecorded: true };
+}
+
+/** A revision also has what the applier never sent, so it says nothing of a field that the file lacks. */
+function findRevisionBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
+  const { revision } = findBase(snapshot);
+  if (revision === undefined || !isInPodTemplate(path) || findIgnoredField(snapshot, path) !== undefined)
+    return undefined;
+  const manifest = snapshot.lastFill?.manifest ?? revision.manifest;
+  const written = readStoredValue(snapshot, snapshot.object.value, path);
+  const value = readStoredValue(snapshot, manifest, path);
+  const isAsWritten = (version: Value): boolean =>
+    isSameValue(snapshot, path, written, readStoredValue(snapshot, version, path));
+  const base = { kind: "proven", manifest, evidence: `revision ${revision.number}`, isRecorded: true } as const;
+  if (written === null) return undefined;
+  if (isAsWritten(manifest)) return { ...base, value: written };
+  // An apply that adopts a later revision's value leaves no time. After an earlier revision had the file's value, the
+  // applier's own may be a colleague's.
+  const others = isOnlyAppliers(snapshot, path) ? [...revision.earlier, ...revision.later] : revision.later;
+  if (others.some(isAsWritten)) return undefined;
+  return value === null || isOwnedAsWhole(value, typeAtPath(snapshot.kind.type, path)) || !isCollection(value)
+    ? { ...base, value }
+    : undefined;
 }
 
 /** Uses the live value if only the applier or `kubectl create` owns it, and a version of the file had it. */

@@ -22,6 +22,7 @@ import { resolveSchemaType } from "../../../schema/resolve.ts";
 import { typeAtPath } from "../../../typed/atPath.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
 import type { DefaultsContext } from "../../model/defaults.ts";
+import { isFlag, joinFlagPairs, splitFlagPairs } from "./flagPairs.ts";
 import { grantsTooMuch } from "./mergedGrants.ts";
 import { addsSettingTwice } from "./textMerge.ts";
 
@@ -50,16 +51,18 @@ export interface MergeResult {
 /**
  * Why a merge must not be written. `empties`: each side removed another part of a list or map, and nothing is left of
  * it, which often means "all". `grants`: the merged rules allow something that neither side allowed, or that one side
- * has revoked. `overlaps`: both sides changed the same lines of a text.
+ * has revoked. `overlaps`: both sides changed the same lines of a text. `positional`: an argument would be added or
+ * removed that may be the value of another.
  */
 export type MergeObstacle =
   | { readonly kind: "empties"; readonly path: FieldPath }
-  | { readonly kind: "grants" | "overlaps" | "tooLarge" };
+  | { readonly kind: "grants" | "overlaps" | "positional" | "tooLarge" };
 
 interface Merge {
   readonly context: DefaultsContext;
   readonly proof: BaseProof;
   hasConflict: boolean;
+  hasUnmergedArguments?: boolean;
   obstacle?: MergeObstacle;
 }
 
@@ -71,6 +74,7 @@ export function mergeThreeWays(context: DefaultsContext, inputs: MergeInputs, pr
     grantsTooMuch(context.object.kind, { ...inputs, merged: value }, proof === "applied")
   )
     merge.obstacle ??= { kind: "grants" };
+  if (holdsArguments(inputs.path) && merge.hasUnmergedArguments) merge.obstacle ??= { kind: "positional" };
   return { value, hasConflict: merge.hasConflict, obstacle: merge.obstacle };
 }
 
@@ -116,7 +120,12 @@ function mergeTexts(merge: Merge, base: string, file: string, live: string): str
 
 function mergeCollections(merge: Merge, { path, base, file, live }: MergeInputs): Value | undefined {
   if (isMap(file) && isMap(live)) return mergeMaps(merge, { path, base: asMap(base), file, live });
-  return isList(file) && isList(live) ? mergeLists(merge, { path, base: listAt(base), file, live }) : undefined;
+  if (!isList(file) || !isList(live)) return undefined;
+  if (!holdsArguments(path)) return mergeLists(merge, { path, base: listAt(base), file, live });
+  const args = { base: joinFlagPairs(listAt(base)), file: joinFlagPairs(file), live: joinFlagPairs(live) };
+  const merged = mergeLists(merge, { path, ...args });
+  merge.hasUnmergedArguments ||= merged === undefined;
+  return merged && splitFlagPairs(merged);
 }
 
 /**
@@ -170,9 +179,9 @@ function mergeLists(merge: Merge, { path, base = [], file, live }: MergeInputs<V
     merge.proof === "applied" && !haveSameOrder(items, "base", "live") && haveSameOrder(items, "base", "file");
   if (holdsArguments(path)) {
     const takenChanges = items.filter((item) => valuesByItem.has(item) !== item.file >= 0);
-    // Only a self-contained flag can be inserted into or removed from an argument list: `--name=value`, or a bare flag
+    // Only a self-contained flag can be inserted into or removed from an argument list: `--name=value`, a joined pair, or a bare flag
     // if all arguments are flags, so that none can be its value.
-    const hasOnlyFlags = [...base, ...file, ...live].every((argument) => /^--?[a-z]/i.test(String(argument)));
+    const hasOnlyFlags = [...base, ...file, ...live].every(isFlag);
     const isSelfContained = (item: ItemIndexes): boolean =>
       hasOnlyFlags || /^-[\w.-]+=/.test(String(live[item.live] ?? file[item.file]));
     if (takesLiveOrder || !takenChanges.every(isSelfContained)) return undefined;
