@@ -6,7 +6,7 @@
 import { listLineChanges } from "../hunks/lines.ts";
 
 /** A run of the file's line, and the text that stands for it in the applied line. */
-export interface Replacement {
+export interface DifferingRun {
   readonly written: string;
   readonly applied: string;
 }
@@ -16,7 +16,7 @@ const maxLineLength = 10_000;
 const maxMarkerLength = 200;
 
 /** Lists the runs of words that differ, each cut down to the part that does. */
-export function listReplacements(writtenLine: string, appliedLine: string): readonly Replacement[] {
+export function listReplacements(writtenLine: string, appliedLine: string): readonly DifferingRun[] {
   if (Math.max(writtenLine.length, appliedLine.length) > maxLineLength) return [];
   const toLines = (line: string): string => `${line.replaceAll(" ", "\n")}\n`;
   const toText = (words: readonly string[]): string => words.map((word) => word.slice(0, -1)).join(" ");
@@ -26,7 +26,7 @@ export function listReplacements(writtenLine: string, appliedLine: string): read
 }
 
 /** Cuts no name of `written` in two. */
-function trimCommonEnds(written: string, applied: string): Replacement {
+function trimCommonEnds(written: string, applied: string): DifferingRun {
   const splitsName = (offset: number): boolean =>
     offset > 0 && /^[a-z\d]{2}/i.test(written.slice(offset - 1, offset + 1));
   let start = countCommonStart(written, applied);
@@ -52,7 +52,7 @@ function countCommonEnd(text: string, other: string): number {
 }
 
 /** Whether a name was replaced by a value. Quotes, paths and flags have punctuation too, and are values. */
-export function isFilledMarker({ written, applied }: Replacement): boolean {
+export function isFilledMarker({ written, applied }: DifferingRun): boolean {
   return isMarkedName(written) && !isMarkedName(applied);
 }
 
@@ -78,7 +78,7 @@ export function listConstantNames(text: string): readonly string[] {
 }
 
 /** Whether a word in capitals was replaced by a value. That is as often an edit, such as one of a log level. */
-export function isFilledWord({ written, applied }: Replacement): boolean {
+export function isFilledWord({ written, applied }: DifferingRun): boolean {
   return /[A-Z]{3}/.test(written) && !/[A-Z]{3}/.test(applied);
 }
 

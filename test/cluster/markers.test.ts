@@ -1,6 +1,5 @@
 /** Files whose markers a pipeline fills in, and that others then change, beside the real server and its controllers. */
 
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -9,7 +8,7 @@ import { type Controller, findKubernetes, startController } from "../controllers
 import { cli } from "../support/cli.ts";
 import { eventually } from "../support/eventually.ts";
 import { folderWith } from "../support/folder.ts";
-import { repositoryWith } from "../support/repository.ts";
+import { repositoryIn } from "../support/repository.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import {
   type Act,
@@ -79,14 +78,7 @@ async function carryOut({ kind, edit }: Act, namespace: string): Promise<void> {
 /** The file was committed long before the apply. The one commit of a shallow clone is newer. */
 function checkOut({ clone }: MarkerCase, text: string): string {
   if (clone === "none") return folderWith({ "web.yaml": text }).root;
-  const repository = repositoryWith({ "web.yaml": text });
-  const date = "2020-01-01T00:00:00Z";
-  const env = { PATH: process.env.PATH, GIT_COMMITTER_DATE: date, GIT_CONFIG_GLOBAL: "/dev/null" };
-  const author = ["-c", "user.name=Tester", "-c", "user.email=tester@example.org"];
-  execFileSync("git", [...author, "commit", "--quiet", "--amend", "--no-edit", `--date=${date}`], {
-    cwd: repository.root,
-    env,
-  });
+  const repository = repositoryIn(folderWith({ "web.yaml": text }), "2020-01-01T00:00:00Z");
   if (clone === "full") return repository.root;
   repository.commit();
   const { root } = folderWith({});

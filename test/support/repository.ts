@@ -7,8 +7,8 @@ export interface Repository {
   readonly write: (name: string, text: string, mode?: number) => string;
   /** Runs git there and returns its output. */
   git(...args: readonly string[]): string;
-  /** Commits all files. */
-  commit(): void;
+  /** Commits all files, by default with the present date. */
+  commit(date?: string): void;
 }
 
 export function repositoryWith(files: Readonly<Record<string, string>> = {}): Repository {
@@ -19,10 +19,11 @@ export function repositoryWith(files: Readonly<Record<string, string>> = {}): Re
 const { PATH } = process.env;
 
 /** Turns the folder into a repository, with its files as the first commit. */
-export function repositoryIn({ root, write }: Pick<Repository, "root" | "write">): Repository {
+export function repositoryIn({ root, write }: Pick<Repository, "root" | "write">, firstDate?: string): Repository {
   const env = { ...process.env, PATH, GIT_CONFIG_GLOBAL: "/dev/null", GIT_CONFIG_SYSTEM: "/dev/null" };
-  const git = (...args: readonly string[]): string =>
-    execFileSync("git", [...args], { cwd: root, env, encoding: "utf8" });
+  const runGit = (args: readonly string[], variables = {}): string =>
+    execFileSync("git", [...args], { cwd: root, env: { ...env, ...variables }, encoding: "utf8" });
+  const git = (...args: readonly string[]): string => runGit(args);
   const as = ["-c", "user.name=Tester", "-c", "user.email=tester@example.org"];
   // Copying the sample hooks, and removing them later, would cost more than the rest of `init`.
   git("init", "--quiet", "--initial-branch=main", "--template=");
@@ -30,11 +31,14 @@ export function repositoryIn({ root, write }: Pick<Repository, "root" | "write">
     root,
     write,
     git,
-    commit() {
+    commit(date?: string) {
       git("add", "--all");
-      git(...as, "-c", "maintenance.auto=false", "commit", "--quiet", "--allow-empty", "--no-verify", "-m", "a change");
+      runGit(
+        [...as, "-c", "maintenance.auto=false", "commit", "--quiet", "--allow-empty", "--no-verify", "-m", "a change"],
+        date === undefined ? {} : { GIT_AUTHOR_DATE: date, GIT_COMMITTER_DATE: date },
+      );
     },
   };
-  repository.commit();
+  repository.commit(firstDate);
   return repository;
 }

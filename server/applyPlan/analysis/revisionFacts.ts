@@ -1,7 +1,7 @@
 /** Holds the revisions of the workloads whose analysis has asked for them, and reruns it when they arrive. */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { Revision } from "../../../shared/ownership/model/history.ts";
+import type { WorkloadRevision } from "../../../shared/ownership/model/history.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { findRevisionKind, identifyRolloutState } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
@@ -14,14 +14,14 @@ export type WorkloadRequest = Pick<LiveAnswerWithObject, "live" | "source">;
 
 export interface RevisionFactStore {
   /** Undefined until they have been read. The old ones stay while those of a changed workload are read. */
-  get(file: OpenFile, live: LiveLookupResult): readonly Revision[] | undefined;
+  get(file: OpenFile, live: LiveLookupResult): readonly WorkloadRevision[] | undefined;
   lacks(workloads: readonly WorkloadRequest[]): boolean;
   read(file: OpenFile, workloads: readonly WorkloadRequest[]): Promise<void>;
   onFileClosed(): void;
 }
 
 interface Entry {
-  readonly published: GraphInput<readonly Revision[] | undefined>;
+  readonly published: GraphInput<readonly WorkloadRevision[] | undefined>;
   /** The files whose analysis depends on it. */
   readonly files: Set<OpenFile>;
   readonly readStates: Set<string>;
@@ -48,7 +48,7 @@ export function createRevisionFactStore({ graph, rollouts, openFiles }: SessionS
     get(file, answer) {
       if (answer.state !== "live" || findRevisionKind(answer.live.object) === undefined) return undefined;
       const entry = getOrCompute(entriesByUid, getUid(answer.live.object), () => ({
-        published: graph.input<readonly Revision[] | undefined>(undefined),
+        published: graph.input<readonly WorkloadRevision[] | undefined>(undefined),
         files: new Set<OpenFile>(),
         readStates: new Set<string>(),
       }));

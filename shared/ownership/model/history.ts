@@ -74,7 +74,7 @@ export interface HistoryRequest {
 }
 
 /** A pod template that a workload has had. */
-export interface Revision {
+export interface WorkloadRevision {
   readonly revision: number;
   readonly template: Value;
   /** Undefined for a rollback, and if the revision's creation may not be the start of this rollout. */

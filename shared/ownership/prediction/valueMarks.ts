@@ -6,7 +6,7 @@
 
 import { printJson } from "../../fieldpath/json.ts";
 import { type FieldPath, getFieldName } from "../../fieldpath/pathElement.ts";
-import { isCollection, someString, type Value } from "../../fieldpath/value.ts";
+import { isCollection, listScalarTexts, someString, type Value } from "../../fieldpath/value.ts";
 import { parseImageReference } from "../../manifest/imageReference.ts";
 import {
   collectTexts,
@@ -87,10 +87,10 @@ function replacesPlaceholder({ object: written, kind }: Snapshot, { path, value 
     object.markers === undefined ? nameContainsPlaceholder(line) : stringHasPlaceholder(object, line, undefined),
   );
   const lines = collectLines(value);
-  const writtenLines = collectLines(valueAtPath(object.value, path, kind.type));
+  const writtenLines = new Set(listScalarLines(valueAtPath(object.value, path, kind.type)));
+  const newLines = listScalarLines(value).filter((line) => !writtenLines.has(line));
   // A deletion copies no live value.
-  if (placeholders.length > 0 && [...lines].every((line) => writtenLines.has(line))) return false;
-  const newLines = [...lines].filter((line) => !writtenLines.has(line));
+  if (placeholders.length > 0 && newLines.length === 0) return false;
   const keepsMarkers = (line: string): boolean => {
     const markers = readFilledTexts(line, splitAroundPlaceholders(line, object)) ?? [];
     return markers.length > 0 && newLines.some((newLine) => markers.every((marker) => newLine.includes(marker)));
@@ -162,4 +162,8 @@ function wasSubstituted(snapshot: Snapshot, { path, value }: FieldValueWrite): b
 /** The lines of all strings and keys in a value. */
 function collectLines(value: Value | undefined): ReadonlySet<string> {
   return new Set([...collectTexts([value ?? null])].flatMap((text) => text.split("\n")));
+}
+
+function listScalarLines(value: Value | undefined): readonly string[] {
+  return listScalarTexts(value).flatMap((text) => text.split("\n"));
 }

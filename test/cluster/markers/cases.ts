@@ -27,7 +27,7 @@ const knownStyles: readonly Style[] = [
 const seed = Number(process.env.PROPERTY_SEED ?? 1);
 
 const delimiter = fc.string({ unit: fc.constantFrom(..."!#%&*+;<>?@^|~§"), minLength: 1, maxLength: 3 });
-const madeUpStyles = fc.sample(fc.record({ open: delimiter, close: delimiter }), 4);
+const madeUpStyles = fc.sample(fc.record({ open: delimiter, close: delimiter }), { numRuns: 4, seed });
 
 const styles: readonly Style[] = [...knownStyles, ...madeUpStyles, { open: "$", close: "", isSentAsWritten: true }];
 

@@ -13,7 +13,7 @@ import { folderWith } from "../../support/folder.ts";
 import { repositoryIn } from "../../support/repository.ts";
 
 function setUp(manifest: string, liveText: string) {
-  const { text, snapshots } = readFixture(`//- manifest\n${manifest}//- live\n${liveText}`);
+  const { text, snapshots } = readFixture(`//- manifest\n${manifest}//- live age=3h\n${liveText}`);
   const live = snapshots[0]?.live;
   const folder = folderWith({
     "web.yaml": text,
@@ -29,6 +29,8 @@ function setUp(manifest: string, liveText: string) {
     );
   return { folder, text, read, fix };
 }
+
+const beforeLastApply = "2020-01-01T00:00:00Z";
 
 const manifest = `kind: Deployment
 spec:
@@ -58,7 +60,8 @@ spec:
 `;
 
 test("keeps changed and added fields, and only mentions a controller's value", async () => {
-  const { fix, read } = setUp(manifest, live);
+  const { fix, read, folder } = setUp(manifest, live);
+  repositoryIn(folder, beforeLastApply);
   const { code, stderr } = await fix();
   expect(code, stderr).toBe(0);
   expect(read()).toContain("image: app:2 # pinned\n        resources:\n          limits:\n            memory: 1Gi\n");
@@ -125,10 +128,11 @@ test.each(secretPaths)("never writes a Secret's value, and says only that: %s", 
 });
 
 test("writes a block scalar, and refuses a value that an anchor shares", async () => {
-  const { fix, read } = setUp(
+  const { fix, read, folder } = setUp(
     "kind: ConfigMap\ndata:\n  conf: |\n    a=1\n  first: &level info\n  second: *level\n",
     'data:\n  conf: "a=2\\nb=3\\n" # @kubectl-edit=Update\n  first: debug # @kubectl-edit=Update\n  second: info # @ci\n',
   );
+  repositoryIn(folder, beforeLastApply);
   expect(await fix()).toMatchObject({ code: 1, stderr: expect.stringContaining("cannot keep data.first") });
   expect(parse(read()).data).toEqual({ conf: "a=2\nb=3\n", first: "info", second: "info" });
 });

@@ -106,14 +106,14 @@ function listForeignConflicts(snapshot: Snapshot): readonly FieldConflict[] {
 export function describeTakenPlaceholder(snapshot: Snapshot, field: FieldConflict, isOverwritten: boolean): RowFinding {
   const owner = formatOwnerNames(snapshot, field.managers);
   const name = nameFieldBriefly(field.path);
-  const condition = "unless the live value is filled in";
+  const condition = "unless it fills in their value";
   return {
     ...locateConflict(snapshot, field),
     severity: "warning",
     certainty: { kind: "serverDecides", reason: "it depends on what is filled in" },
     ...(isOverwritten
-      ? { verdict: "changes", detail: `undo ${owner} on ${name}, ${condition}` }
-      : { verdict: "failsIf", detail: `on ${name}, which ${owner} has taken, ${condition}` }),
+      ? { verdict: "changes", detail: `undo ${owner} ${condition}: ${name}` }
+      : { verdict: "failsIf", detail: `${condition}: ${owner} has taken ${name}` }),
   };
 }
 

@@ -40,6 +40,8 @@ export interface KustomizeReadOptions {
   readonly gitSource?: GitSource | undefined;
   /** Unsaved texts by absolute path. */
   readonly open?: ReadonlyMap<string, string>;
+  /** Those of `open` that count even if the disk lacks them. */
+  readonly restoredFiles?: readonly string[] | undefined;
   readonly overrides?: DeployerBuildOptions;
   /** A kustomization may name files outside its own folder, as with `--load-restrictor=LoadRestrictionsNone`. */
   readonly loadsOutsideRoot?: boolean;

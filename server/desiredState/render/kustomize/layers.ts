@@ -266,7 +266,7 @@ function createLayerReader(
     // in the artifact, and so counts as missing.
     const scope = { root: options.top, gitSource: overrides?.listResources && options.gitSource };
     const isPresent = async (file: string): Promise<boolean> =>
-      (await isFile(file)) && !(await isLackedByDeployer(file, scope));
+      options.restoredFiles?.includes(file) || ((await isFile(file)) && !(await isLackedByDeployer(file, scope)));
     const existenceFlags = await Promise.all(kustomizationNames.map((name) => isPresent(path.join(folder, name))));
     const [name, secondName] = kustomizationNames.filter((_, index) => existenceFlags[index]);
     if (name === undefined) {

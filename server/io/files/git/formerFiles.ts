@@ -31,9 +31,21 @@ export function createFormerNameFinder(git: LocalGit): FormerNameFinder {
     return commitIds.map((id) => getOrCompute(removalsByCommit, id, async () => (await read)?.get(id) ?? []));
   }
 
+  /** A file that Git does not know may be the one that is missing from its folder, or from another with its name. */
+  async function findUncommittedSource(newName: string): Promise<FormerNames> {
+    uncommitted ??= readUncommittedRemovals(git);
+    const missingNames = [...new Set((await uncommitted).map(({ name }) => name))];
+    const near =
+      [path.posix.basename, path.posix.dirname]
+        .map((getPart) => missingNames.filter((name) => getPart(name) === getPart(newName)))
+        .find(({ length }) => length === 1) ?? [];
+    return { near, all: near };
+  }
+
   return async (names, commits) => {
     // A single file refers to no other, so only the commit that added it can have renamed it.
     const isAlone = names.length === 1;
+    if (isAlone && commits.length === 0) return findUncommittedSource(names[0] ?? "");
     const searched = (isAlone ? commits.slice(-1) : commits).filter(({ firstParent }) => firstParent !== undefined);
     if (!isAlone) uncommitted ??= readUncommittedRemovals(git);
     const pending = [...listRemovals(searched.map(({ id }) => id)), isAlone ? [] : (uncommitted ?? [])];

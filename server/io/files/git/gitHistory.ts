@@ -97,8 +97,8 @@ export function createHistoryReader(root: string, options: Pick<GitOptions, "roo
   }
 
   const toHistory = async (commits: FileCommits): Promise<GitHistory | undefined> => {
-    if (commits.listed.length === 0) return undefined;
     const { namesByFile, listed } = await withFormerFiles(commits);
+    if (listed.length === 0) return undefined;
     const isShallow = listed.some(({ isGrafted }) => isGrafted);
     // A shallow clone lacks the merge base with the default branch, so no commit counts as merged there. If the only
     // commit is the root commit, it counts as merged, since every branch has it.

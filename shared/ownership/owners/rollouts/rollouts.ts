@@ -11,11 +11,11 @@ import { fieldPath } from "../../../fieldpath/pathElement.ts";
 import { has } from "../../../fieldpath/set.ts";
 import { asMap, isMap, stringAt, type Value, valueAt, withEntry } from "../../../fieldpath/value.ts";
 import { groupBy } from "../../../util/collections.ts";
-import type { Revision } from "../../model/history.ts";
+import type { WorkloadRevision } from "../../model/history.ts";
 import { revisionAnnotation } from "../deployers.ts";
 import { findControllerReference } from "../origin/owningResource.ts";
 
-export interface Rollout extends Revision {
+export interface Rollout extends WorkloadRevision {
   readonly isRollback: boolean;
 }
 

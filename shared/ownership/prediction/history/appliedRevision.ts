@@ -9,7 +9,7 @@ import { iteratePaths, leaves } from "../../../fieldpath/set.ts";
 import { isCollection, stringAt, type Value } from "../../../fieldpath/value.ts";
 import { typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
-import type { Revision } from "../../model/history.ts";
+import type { WorkloadRevision } from "../../model/history.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isAtomicCollection } from "../../owners/owners.ts";
 import { findLastWrite, isFilledInLater } from "./lastWrite.ts";
@@ -39,7 +39,7 @@ export function findAppliedRevision(snapshot: Snapshot): AppliedRevision | undef
   const write = snapshot.revisions?.length ? findLastWrite(snapshot) : undefined;
   if (write?.by !== "own") return undefined;
   const revisions = snapshot.revisions?.toReversed() ?? [];
-  const getDelay = ({ startedAt = "" }: Revision): number => Date.parse(startedAt) - write.latest;
+  const getDelay = ({ startedAt = "" }: WorkloadRevision): number => Date.parse(startedAt) - write.latest;
   const isRecreated = stringAt(snapshot.object.value, "spec", "strategy", "type") === "Recreate";
   const lastBefore = revisions.findLastIndex((revision) => getDelay(revision) < 0);
   const firstTooLate = revisions.findIndex(
@@ -73,7 +73,9 @@ export function wasRolledOut(
   );
 }
 
-const toManifest = memoize(({ template }: Revision): Value => new Map([["spec", new Map([["template", template]])]]));
+const toManifest = memoize(
+  ({ template }: WorkloadRevision): Value => new Map([["spec", new Map([["template", template]])]]),
+);
 
 function hasOwnedValues(snapshot: Snapshot, manifest: Value): boolean {
   const { live, kind } = snapshot;

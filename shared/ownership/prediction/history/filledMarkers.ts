@@ -19,13 +19,13 @@ import {
 import { isTooLargeToMerge } from "../../../hunks/hunks.ts";
 import { pairItems } from "../../../hunks/pairItems.ts";
 import {
+  type DifferingRun,
   isFilledMarker,
   isFilledWord,
   listConstantNames,
   listMarkedNames,
   listReplacements,
   pairChangedLines,
-  type Replacement,
 } from "../../../manifest/markerLines.ts";
 import { withoutKeyPath } from "../../../manifest/setValue.ts";
 import { getChildValue, listValueChildren, typeAtPath } from "../../../typed/atPath.ts";
@@ -148,7 +148,7 @@ function addPossibleMarkers({ snapshot, possible }: Trace, markers: readonly str
   }
 }
 
-function isMarker(snapshot: Snapshot, path: FieldPath, replacement: Replacement, isNoText: boolean): boolean {
+function isMarker(snapshot: Snapshot, path: FieldPath, replacement: DifferingRun, isNoText: boolean): boolean {
   if (!isFilledMarker(replacement) && !isFilledWord(replacement)) return false;
   const hasMarker = (value: Value): boolean => someString(value, (text) => text.includes(replacement.written));
   const valuesAtLastWrite = listValuesAtLastWrite(snapshot, path);

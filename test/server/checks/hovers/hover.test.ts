@@ -9,6 +9,7 @@ import { expect, test } from "vitest";
 import { buildHover, buildLiveObjectHover } from "../../../../server/checks/hovers/hover.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { historyOf } from "../../../support/commitHistory.ts";
 import { listUnitsOf } from "../../../support/deployingUnits.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { describeSnapshotVerdict } from "../../../support/plans.ts";
@@ -183,4 +184,21 @@ spec:
 `;
   expect(linesOf(fixture.replace("fresh", "fre$0sh"))).toContain("Not in the cluster yet");
   expect(linesOf(fixture.replace("edited", "edi$0ted"))).toContain('Apply will change it: live "stale", file "edited"');
+});
+
+test("a field that was removed in the cluster, or that is empty, is not called new", () => {
+  const pod = (env: string): string => `spec:\n  containers:\n    - name: app # @ci\n      env:\n${env}`;
+  const suffix = "        - name: SUFFIX # @ci\n";
+  const fixture = `//- manifest manager=ci
+kind: Pod
+${pod(`        - name: DEBUG\n          value: loud\n${suffix}          value: "" # empty\n`)}//- live age=3h
+${pod(suffix)}`;
+  const withHistory = (given: Snapshot): Snapshot => ({
+    ...given,
+    committed: historyOf([{ manifest: given.object.value }]),
+  });
+  expect(linesOf(fixture.replace("value: loud", "val$0ue: loud"), withHistory)).toContain("**Removed in the cluster**");
+  expect(linesOf(fixture.replace('value: ""', 'val$0ue: ""'), withHistory)).toContain(
+    "**Set by this file: the server stores no empty value**",
+  );
 });

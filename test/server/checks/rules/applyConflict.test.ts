@@ -173,19 +173,21 @@ data:
 });
 
 test.each([
-  ["", "error apply-conflict 💡 ops"],
-  ["manager=kustomize-controller force=on", "warning takes-over 💡 ops"],
-])("placeholders for numbers and quantities hide no findings on other fields: %s", (options, finding) =>
+  ["", "error apply-conflict 💡 ops", "warning apply-conflict 💡 unless"],
+  ["manager=kustomize-controller force=on", "warning takes-over 💡 ops", "warning takes-over 💡 unless"],
+])("placeholders for numbers and quantities hide no findings: %s", (options, finding, warning) =>
   checkDiagnostics(`
 //- manifest ${options}
 kind: Deployment
 spec:
   replicas: \${COUNT}
+  ^^^^^^^^ ${warning}
   minReadySeconds: 3
   ^^^^^^^^^^^^^^^ ${finding}
   template:
     spec:
       tolerations:
+      ^^^^^^^^^^^ ${warning}
         - {key: spot, tolerationSeconds: <SECONDS>}
       containers:
         - name: app
@@ -194,6 +196,7 @@ spec:
           resources:
             limits:
               memory: \${MEMORY}
+              ^^^^^^ ${warning}
 //- live
 spec:
   replicas: 5          # @ops=Update
@@ -250,7 +253,7 @@ describe("no conflict", () => {
     ["equal values", "data:\n  mode: fast", "", "data:\n  mode: fast   # @a"],
     ["an unowned value", "data:\n  mode: fast", "", "data:\n  mode: slow\n  other: x   # @a"],
     ["the applier's own value", "data:\n  mode: fast", "", "data:\n  mode: slow   # @ci"],
-    ["a placeholder", "data:\n  mode: <MODE>", "", "data:\n  mode: slow   # @a"],
+    ["a placeholder whose value it shares", "data:\n  mode: <MODE>", "", "data:\n  mode: slow   # @a @ci"],
     ["left to its owner", "data:\n  other: x", "", "data:\n  mode: slow   # @a"],
   ])("%s", (_, manifest, options, live) =>
     checkDiagnostics(`
@@ -262,7 +265,7 @@ ${live}
 `),
   );
 
-  test("an atomic list that contains a placeholder", () =>
+  test("an atomic list that contains a placeholder, and that it shares", () =>
     checkDiagnostics(`
 //- manifest
 kind: Pod
@@ -271,7 +274,7 @@ spec:
     - key: \${POOL}
 //- live
 spec:
-  tolerations:         # @pools=Update
+  tolerations:         # @pools=Update @ci
     - key: spot
 `));
 

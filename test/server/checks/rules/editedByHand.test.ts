@@ -229,17 +229,6 @@ spec:
   replicas: 7      # @kubectl=Update/scale
 `));
 
-  test("a placeholder", () =>
-    checkDiagnostics(`
-//- manifest with=client-side
-kind: ConfigMap
-data:
-  mode: <MODE>
-//- live
-data:
-  mode: slow       # @kubectl-edit=Update
-`));
-
   test.each(["absent", "denied", "stale", "ownersUnknown"])("the live object is %s", (state) =>
     checkDiagnostics(`
 //- manifest with=client-side
@@ -317,4 +306,16 @@ spec:
 //- live
 spec:
   parts: [b]         # @kubectl-edit=Update
+`));
+
+test("an edit at a placeholder is a warning", () =>
+  checkDiagnostics(`
+//- manifest with=client-side
+kind: ConfigMap
+data:
+  mode: <MODE>
+  ^^^^ warning edited-by-hand 💡 unless it fills in their value
+//- live
+data:
+  mode: slow       # @kubectl-edit=Update
 `));

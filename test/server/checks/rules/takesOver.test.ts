@@ -157,7 +157,7 @@ describe("no finding", () => {
     ["equal values", "fast", "", "  mode: fast   # @a"],
     ["the applier's own value", "fast", "", "  mode: slow   # @ci"],
     ["an unowned value", "fast", "", "  mode: slow"],
-    ["a placeholder", "<MODE>", "", "  mode: slow   # @a"],
+    ["a placeholder whose value it shares", "<MODE>", "", "  mode: slow   # @a @ci"],
   ])("%s", (_, value, options, live) =>
     checkDiagnostics(`
 //- manifest force=on ${options}

@@ -31,32 +31,32 @@ data: {host: "web.\${DOMAIN}/\${HOME}"}
   for (let round = 0; round < 2; round++) await session.waitForLiveReads("apps/web/web.yaml");
   const found = await session.getDiagnostics("apps/web/web.yaml");
   session.dispose();
-  return found.map(({ code }) => code);
+  return found.map(({ severity, code }) => `${severity} ${code}`);
 }
 
 test("variables are placeholders below the Kustomization's path", async () => {
   const tree = { "clusters/prod/apps.yaml": kustomization(`path: ./apps/\n  ${substitutes}`) };
-  expect(await codesOf(tree, "web.example.test/x")).toEqual([]);
-  expect(await codesOf(tree, "api.example.test/x")).toEqual(["apply-conflict"]);
+  expect(await codesOf(tree, "web.example.test/x")).toEqual(["warning apply-conflict"]);
+  expect(await codesOf(tree, "api.example.test/x")).toEqual(["error apply-conflict"]);
 });
 
 test.each([
   ["nowhere", {}],
   ["elsewhere", { "apps.yaml": kustomization(`path: ./infrastructure\n  ${substitutes}`) }],
 ])("if Flux substitutes %s, the live object shows whether a pipeline fills variables in", async (_, tree) => {
-  expect(await codesOf(tree, "web.example.test/x")).toEqual([]);
-  expect(await codesOf(tree, "api.example.test/x")).toEqual(["apply-conflict"]);
-  expect(await codesOf(tree, `"web.example.test/\${HOME}"`)).toEqual(["apply-conflict"]);
+  expect(await codesOf(tree, "web.example.test/x")).toEqual(["warning apply-conflict"]);
+  expect(await codesOf(tree, "api.example.test/x")).toEqual(["error apply-conflict"]);
+  expect(await codesOf(tree, `"web.example.test/\${HOME}"`)).toEqual(["error apply-conflict"]);
 });
 
 test("variables are literal text if Flux applies the file and substitutes nothing", async () => {
   const tree = { "apps.yaml": kustomization("path: ./apps") };
-  expect(await codesOf(tree, "web.example.test/x")).toEqual(["apply-conflict"]);
+  expect(await codesOf(tree, "web.example.test/x")).toEqual(["error apply-conflict"]);
 });
 
 test("variables are literal text with substitute: disabled", async () => {
   const tree = { "apps.yaml": kustomization(`path: ./apps\n  ${substitutes}`) };
   expect(await codesOf(tree, "web.example.test/x", "kustomize.toolkit.fluxcd.io/substitute: disabled")).toEqual([
-    "apply-conflict",
+    "error apply-conflict",
   ]);
 });
