@@ -124,7 +124,7 @@ async function setUp(name: string, givenFiles: Files, deployWith: Deploy) {
   const files = Object.fromEntries(
     Object.entries(givenFiles).map(([file, text]) => [file, text.replaceAll("NAMESPACE", namespace)]),
   );
-  const folder = folderWith(files);
+  const folder = repositoryIn(folderWith(files), "2020-01-01T00:00:00Z");
   const { root } = folder;
   const kubectl = (line: string): Promise<string> =>
     programs(root).must("kubectl", [...line.split(" "), "-n", namespace]);
@@ -208,7 +208,6 @@ test("an uncommitted edit of the same field in an overlay is kept, unless the fi
     `resources: [../base]\nimages:\n- {name: example.test/app, newTag: "${tag}"}\n`;
   const files = { ...overlays, "prod/kustomization.yaml": withTag("2.0") };
   const { folder, kubectl, fix, read } = await setUp("own-edit", files, byKubectl("--server-side -k prod"));
-  repositoryIn(folder).commit();
   folder.write("prod/kustomization.yaml", withTag("3.0"));
   await kubectl("set image deploy/web app=example.test/app:2.1");
   expect(await fix("-k prod --keep-live --write")).toMatchObject({

@@ -44,7 +44,14 @@ export {
   selectIncidentalConsequences,
 } from "./applyConsequences.ts";
 export { checkSnapshot } from "./checkSnapshot.ts";
-export { dropsOwnEdit, findDispute, mayDropUnknownEdit, onlyAddsTo, orderChoices } from "./dispute.ts";
+export {
+  dropsOwnEdit,
+  findDispute,
+  mayDropUnknownEdit,
+  mayRestoreRemovedPart,
+  onlyAddsTo,
+  orderChoices,
+} from "./dispute.ts";
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
 export { findProposalRefusal } from "./editGate.ts";

@@ -43,6 +43,13 @@ function setUp(manifest: string, liveText: string, inputs = inPlainFile) {
   return { folder, text, write };
 }
 
+/** `fix --keep-live` replaces only a value that is known to have been applied. */
+function setUpApplied(...args: Parameters<typeof setUp>): ReturnType<typeof setUp> {
+  const project = setUp(...args);
+  repositoryIn(project.folder, "2020-01-01T00:00:00Z");
+  return project;
+}
+
 const printDeployment = (spec: string, container: string, more = ""): string => `kind: Deployment
 spec:
 ${spec}
@@ -99,8 +106,8 @@ describe.each([inPlainFile, "-k prod"])("%s gets the same edits", (inputs) => {
       choices: "--choose-all kubectl-edit=take-theirs",
     },
   ])("$title", async ({ manifest, live, fix, choices }) => {
-    const fixed = await setUp(manifest, live, inputs).write(`fix ${fix}`);
-    const resolved = await setUp(manifest, live, inputs).write(`resolve ${choices}`);
+    const fixed = await setUpApplied(manifest, live, inputs).write(`fix ${fix}`);
+    const resolved = await setUpApplied(manifest, live, inputs).write(`resolve ${choices}`);
     const editedFile = inputs === inPlainFile ? "base/web.yaml" : "prod/kustomization.yaml";
     expect(Object.keys(fixed.edited), fixed.output).toEqual([editedFile]);
     expect(fixed.edited, resolved.output).toEqual(resolved.edited);
@@ -182,6 +189,8 @@ test.each([
   ["an invalid value", "", "        imagePullPolicy: Sometimes\n"],
 ])("fix --keep-live writes a value although the file has %s", async (_, head, tail) => {
   const live = `metadata:\n  resourceVersion: "2"\n${printDeployment(`  replicas: 4 ${byHand}`, image)}`;
-  const { edited, output } = await setUp(head + printDeployment(replicas, image, tail), live).write("fix --keep-live");
+  const { edited, output } = await setUpApplied(head + printDeployment(replicas, image, tail), live).write(
+    "fix --keep-live",
+  );
   expect(edited["base/web.yaml"], output).toContain("replicas: 4");
 });
