@@ -84,10 +84,10 @@ export interface ManifestObject {
   /** The texts that are sent as written, even if they look like placeholders. */
   readonly literalTexts?: ReadonlySet<string> | "all";
   /**
-   * The variables in the object's texts, such as `${TAG}`, that its live object lacks. They are placeholders if that
-   * object shows that they `areFilled` in. In doubt they are compared as text, but no edit replaces them.
+   * The markers in the object's texts, such as `${TAG}`, that have not reached the cluster. Those that are evidently
+   * `filled` in are placeholders. The others are compared as text, but no edit replaces them.
    */
-  readonly unappliedVariables?: { readonly names: ReadonlySet<string>; readonly areFilled: boolean };
+  readonly markers?: { readonly all: ReadonlySet<string>; readonly filled: ReadonlySet<string> };
 }
 
 /** Applier settings declared in manifest comments. */

@@ -44,7 +44,7 @@ export const casesByCommand: Readonly<Record<string, readonly CommandCase[]>> = 
   ],
   fix: [
     {
-      args: "-f web.yaml --server-side --keep-live --write",
+      args: "-f web.yaml --server-side --keep-live image --write",
       exitCode: 0,
       output: /web\.yaml/,
       files: { "web.yaml": /web:1\.1/ },

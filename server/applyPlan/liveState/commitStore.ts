@@ -262,7 +262,11 @@ async function addVersions(
     const texts = textsByCommit.get(id);
     objectsByCommit.set(
       id,
-      texts === undefined ? unreadableObjects : await reading.source.readVersion(texts, reading.trackedFiles),
+      texts === undefined
+        ? unreadableObjects
+        : await reading.source.readVersion(texts, reading.trackedFiles, (files) =>
+            reading.git.readOtherTexts(id, files),
+          ),
     );
   }
   return { ...reading, objectsByCommit };

@@ -37,7 +37,11 @@ export interface VersionSource {
    * Returns the objects that one commit's `texts` would deploy, or `unreadableObjects` once this source has used up its
    * limits on parsing or rendering. `trackedFiles` are the source's files that exist in the last commit.
    */
-  readVersion(texts: ReadonlyMap<string, string>, trackedFiles: ReadonlySet<string>): Promise<CommittedObjects>;
+  readVersion(
+    texts: ReadonlyMap<string, string>,
+    trackedFiles: ReadonlySet<string>,
+    readOtherTexts: (files: readonly string[]) => Promise<ReadonlyMap<string, string> | undefined>,
+  ): Promise<CommittedObjects>;
 }
 
 /** The largest file whose history is read. Each version is parsed without yielding to the event loop. */
@@ -57,7 +61,8 @@ export function createFileSource(documentCache: DocumentCache, file: OpenFile): 
     readsAllVersions: true,
     isPinned: false,
     async readVersion(texts) {
-      const ownDocuments = splitIntoDocuments(texts.get(filePath) ?? "", [], false);
+      // The only other text is that of the file under its former name.
+      const ownDocuments = splitIntoDocuments(texts.get(filePath) ?? [...texts.values()][0] ?? "", [], false);
       for (const document of ownDocuments)
         if (!documentsByText.has(document.text)) parsedLength += document.text.length;
       if (parsedLength > maxParsedLength) return unreadableObjects;
@@ -88,9 +93,8 @@ export function createUnitSource(
 ): VersionSource | undefined {
   const root = findRepositoryRoot(path.dirname(build.unit.declaredAt.file));
   if (root === undefined) return undefined;
-  const currentTexts = new Map(
-    [...build.rendering.files].filter(([file]) => path.isAbsolute(file) && isWithin(file, root)),
-  );
+  const isInRepository = (file: string): boolean => path.isAbsolute(file) && isWithin(file, root);
+  const currentTexts = new Map([...build.rendering.files].filter(([file]) => isInRepository(file)));
   if (currentTexts.size > maxUnitFiles) return undefined;
   // The existing rendering can be reused only if it is complete, and not merely patched with the user's latest
   // keystrokes.
@@ -100,11 +104,14 @@ export function createUnitSource(
 
   async function render(texts: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined> {
     // A chart's archive is always read from the disk, so its text makes no difference.
-    const isCurrent = [...texts].every(([file, text]) => currentTexts.get(file) === text || file.endsWith(".tgz"));
+    const isCurrent = [...currentTexts].every(
+      ([file, text]) => (texts.get(file) ?? text) === text || file.endsWith(".tgz"),
+    );
     if (isRenderingCurrent && isCurrent) return build;
     if (renderCount++ >= maxRenders || renderingMs > maxRenderingMs) return undefined;
+    const restoredFiles = [...texts.keys()].filter((file) => !currentTexts.has(file));
     const startedAt = performance.now();
-    const rendered = await build.renderEdited({ texts, trace: "objects" });
+    const rendered = await build.renderEdited({ texts, restoredFiles, trace: "objects" });
     renderingMs += performance.now() - startedAt;
     return rendered;
   }
@@ -114,7 +121,7 @@ export function createUnitSource(
     texts: currentTexts,
     readsAllVersions: false,
     isPinned: build.isPinned === true,
-    async readVersion(committedTexts, trackedFiles) {
+    async readVersion(committedTexts, trackedFiles, readOtherTexts) {
       // Give empty texts to the files that were added after this commit. The renderer would otherwise read them from
       // disk.
       const texts = new Map([...[...trackedFiles].map((file): [string, string] => [file, ""]), ...committedTexts]);
@@ -124,7 +131,15 @@ export function createUnitSource(
         .digest("hex");
       const known = objectsByTexts.get(key);
       if (known !== undefined) return known;
-      const rendered = await render(texts);
+      let rendered = await render(texts);
+      // The commit may refer to files that are still on disk, and that nothing refers to any more.
+      while (rendered !== undefined && rendered !== build) {
+        const unread = [...rendered.rendering.files].filter(([file]) => isInRepository(file) && !texts.has(file));
+        const otherTexts = (unread.length > 0 && (await readOtherTexts(unread.map(([file]) => file)))) || new Map();
+        for (const [file, text] of otherTexts) texts.set(file, text);
+        if (unread.every(([file, text]) => (otherTexts.get(file) ?? text) === text)) break;
+        rendered = await render(texts);
+      }
       if (rendered === undefined) return unreadableObjects;
       const isExact =
         hasSameDependencies(texts, currentTexts) && (await usesOnlyCommittedInputs(rendered, root, texts));
@@ -139,7 +154,7 @@ export function createUnitSource(
 function hasSameDependencies(texts: ReadonlyMap<string, string>, currentTexts: ReadonlyMap<string, string>): boolean {
   const readDependencies = (text = ""): string | undefined =>
     text.split(/^(?=\w)/m).find((entry) => entry.startsWith("dependencies:"));
-  const chartFiles = [...texts.keys()].filter((file) => path.basename(file) === "Chart.yaml");
+  const chartFiles = [...currentTexts.keys()].filter((file) => texts.has(file) && path.basename(file) === "Chart.yaml");
   return chartFiles.every((file) => readDependencies(texts.get(file)) === readDependencies(currentTexts.get(file)));
 }
 

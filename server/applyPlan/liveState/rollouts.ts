@@ -2,9 +2,9 @@
 
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { printLabelSelector } from "../../../shared/manifest/labelSelector.ts";
-import { revisionAnnotation } from "../../../shared/ownership/owners/deployers.ts";
 import {
   findRevisionKind,
+  identifyRolloutState,
   listRollouts,
   type RevisionKind,
   type Rollout,
@@ -70,7 +70,7 @@ export function createRolloutStore(
       // The connected cluster may not be the one from which a saved object was taken.
       if (kind === undefined || uid === undefined || source.from !== "cluster") return [];
       const id = `${getTargetId(target)} ${uid}`;
-      const version = identifyVersion(object);
+      const version = identifyRolloutState(object);
       const cached = readsByWorkload.get(id);
       const isDue = cached?.failedAt !== undefined && now() - cached.failedAt >= retryDelayMs;
       if (cached?.version === version && !isDue) return cached.rollouts;
@@ -80,13 +80,4 @@ export function createRolloutStore(
     },
     clear: () => readsByWorkload.clear(),
   };
-}
-
-/** Changes with the spec, and again when the controller has made a revision of it, but not with the pods' status. */
-function identifyVersion(workload: Value): string {
-  return [
-    valueAt(workload, "metadata", "generation"),
-    valueAt(workload, "status", "observedGeneration"),
-    valueAt(workload, "metadata", "annotations", revisionAnnotation),
-  ].join(" ");
 }

@@ -91,6 +91,8 @@ export interface Resolution extends Preview {
   readonly dropsEdit: boolean;
   /** Whether it would discard such an edit, which cannot be ruled out without the last applied value. */
   readonly mayDropEdit: boolean;
+  /** False if the file only differs from the live value, and no version shows that the user has edited the field. */
+  readonly isEditKnown: boolean;
   /** Whether a patch overrides the chart's value from then on. */
   readonly pinsValue: boolean;
   /** Says that the field stops following the chart, if it does. */

@@ -18,7 +18,7 @@ import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
 import { countLiveCopies } from "../rules/lists/lostItem.ts";
 import { nameStayingKeys } from "../rules/retirement/mapReplacement.ts";
-import { mergesOnlyNotation, onlyAddsTo, replacesOwnValueByLookup } from "./dispute.ts";
+import { mayRestoreRemovedPart, mergesOnlyNotation, onlyAddsTo, replacesOwnValueByLookup } from "./dispute.ts";
 import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
 import type { Dispute, HarmlessForce, Proposal } from "./model.ts";
 import { describeOverwrite } from "./overwriteWords.ts";
@@ -200,15 +200,17 @@ const wordsByAction = {
     },
   }),
 
-  merge: ({ lines, lostItems, mergedItems }, { authorship }) => {
+  merge: ({ lines, lostItems, mergedItems }, dispute) => {
+    const { authorship } = dispute;
+    const doubt = mayRestoreRemovedPart(dispute) ? ", which may bring back what they removed" : "";
     const changes = lines?.mine ? `their ${lines.theirs} and your ${lines.mine}` : "their changes and yours";
     return {
-      short: { action: (name) => `keep both changes to ${name}` },
+      short: { action: (name) => (doubt === "" ? `keep both changes to ${name}` : `join both ${name}${doubt}`) },
       long: {
-        effect: `Writes ${changes} into your files${mentionKeptItems(lostItems)}`,
+        effect: `Writes ${changes} into your files${mentionKeptItems(lostItems)}${doubt}`,
         purpose: authorship.changedBy === "both-apart" ? "keep both changes" : "merge both",
         instruction: mergedItems ? `add ${mergedItems}` : "merge the live changes into the file",
-        edit: (names) => `merge the live changes into ${names}`,
+        edit: (names) => `merge the live changes into ${names}${doubt}`,
       },
     };
   },
@@ -468,6 +470,7 @@ export const ignoredLaterEditWords = "your later edits of it are not applied";
 /** The words for a resolution that discards the user's edit. `remark` stands beside its steps. */
 export const droppedEditWords = {
   remark: "drops your edit",
+  doubtfulRemark: "may drop an edit of yours",
   describeEffect: ({ lines }: DisputeWords): string => `Your edit${lines?.mine ? ` of ${lines.mine}` : ""} is dropped`,
 } as const;
 

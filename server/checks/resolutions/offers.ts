@@ -2,12 +2,12 @@
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { type FieldOffers, type Intent, labelIntent, type Offer, orderIntents } from "../../../shared/intents.ts";
+import { type FieldOffers, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
 import { describeReversion } from "../../../shared/ownership/wording/reversion.ts";
 import { capitalize, formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { findAdoption } from "./adoption.ts";
-import { dropsOwnEdit } from "./dispute.ts";
+import { dropsOwnEdit, orderChoices } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
 import { droppedEditWords, getIntentWords } from "./intentWords.ts";
 import { explainRemovalObstacle } from "./leaveProposals.ts";
@@ -51,7 +51,7 @@ export function describeContestedField(
   { failures, written, isEditedInPlace = dispute.snapshot.rendered === undefined }: TrialFacts,
 ): FieldOffers | undefined {
   if (isSimulated(dispute.snapshot.live)) return undefined;
-  const offers = orderIntents(recommended).flatMap((intent) => {
+  const offers = orderChoices(dispute, recommended).flatMap((intent) => {
     if (failures?.has(intent)) return [];
     const proposal = written?.get(intent) ?? listProposals(dispute, intent)[0];
     return proposal === undefined ? [] : toOffer(dispute, proposal, intent === recommended, isEditedInPlace);

@@ -38,6 +38,8 @@ export interface RenderContext {
   readonly gitSource?: GitSource | undefined;
   /** Set if `open` holds an edit that is only being tried. */
   readonly isTrial?: true;
+  /** The files of `open` that count even if the disk lacks them, as those of an earlier commit do. */
+  readonly restoredFiles?: readonly string[] | undefined;
   /** Set for the trials of an upgrade that reuses its stored values, so that an edit's first value does not drop them. */
   readonly keepsStoredValues?: true;
   /** Aborting stops the child processes. */

@@ -12,7 +12,7 @@ import type { PodPolicies } from "./admission.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
 import type { ApplierConfidence } from "./confidence.ts";
 import type { Severity } from "./finding.ts";
-import type { AppliedRevisions, CommitHistory } from "./history.ts";
+import type { AppliedRevisions, CommitHistory, LastFill, WorkloadRevision } from "./history.ts";
 import type { NextStep } from "./nextStep.ts";
 import type { ReleaseState } from "./releaseState.ts";
 import type { RenderFacts } from "./renderFacts.ts";
@@ -64,6 +64,9 @@ export interface Snapshot {
   readonly hasDeployerVariables?: true;
   /** The live texts that were filled in for the object's placeholders. They may be secret, and are not for output. */
   readonly filledTexts?: readonly string[];
+  readonly lastFill?: LastFill | undefined;
+  /** A workload's revisions, newest first. They are read only for a difference that nothing else explains. */
+  readonly revisions?: readonly WorkloadRevision[] | undefined;
   /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
   readonly earlier?: () => readonly Value[];
   /**

@@ -220,13 +220,16 @@ describe("--show-hidden", () => {
 describe("taking a hidden value", () => {
   const open = () => setUp("kind: ConfigMap\ndata:\n  token: mine-Pw-1\n", `data:\n  token: ${password} # ${hand}\n`);
 
-  test.each(["resolve --choose token=take-theirs", "fix --keep-live"])("%s says so, and writes it", async (line) => {
-    const { run, read } = open();
-    const { stdout, stderr } = await run(`${line} --write`);
-    expect(stdout + stderr).toContain("writes a hidden value into a file");
-    expect(stdout + stderr).not.toMatch(/planted|mine-Pw/);
-    expect(read()).toContain(`token: ${password}\n`);
-  });
+  test.each(["resolve --choose token=take-theirs", "fix --keep-live token"])(
+    "%s says so, and writes it",
+    async (line) => {
+      const { run, read } = open();
+      const { stdout, stderr } = await run(`${line} --write`);
+      expect(stdout + stderr).toContain("writes a hidden value into a file");
+      expect(stdout + stderr).not.toMatch(/planted|mine-Pw/);
+      expect(read()).toContain(`token: ${password}\n`);
+    },
+  );
 
   test("keeping the file's value says nothing of that", async () => {
     expect((await open().run("resolve --choose token=keep-mine")).stdout).not.toContain("writes a hidden value");

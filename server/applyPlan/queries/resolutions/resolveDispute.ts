@@ -7,7 +7,7 @@
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { type Intent, intents, orderIntents } from "../../../../shared/intents.ts";
+import { type Intent, intents } from "../../../../shared/intents.ts";
 import { rewordFinding, selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
@@ -31,7 +31,9 @@ import {
   listProposals,
   looksLikeSingleWrite,
   mayDropUnknownEdit,
+  mayRestoreRemovedPart,
   mayWidenAccess,
+  orderChoices,
   planRestoration,
   selectAdvisedIntents,
   simulateOnObject,
@@ -126,7 +128,7 @@ export async function resolveDispute(
   const unasked = needsNoQuestion && request.mayForceUnasked ? "keep-mine" : undefined;
   const followed = recommended !== undefined && mayFollow(recommended) ? recommended : undefined;
   const chosen = (wanted === "recommended" ? (followed ?? fallback) : wanted) ?? unasked;
-  const resolutions = orderIntents(recommended).flatMap((intent) => {
+  const resolutions = orderChoices(dispute, recommended).flatMap((intent) => {
     const result = passed.get(intent);
     return result === undefined ? [] : toResolution(objects, result, intent === recommended);
   });
@@ -283,6 +285,7 @@ function toResolution(
     isRecommended,
     dropsEdit,
     mayDropEdit: mayDropUnknownEdit(dispute, intent),
+    isEditKnown: dispute.authorship.hasOwnEdit || !mayRestoreRemovedPart(dispute),
     pinsValue: hasHazard(choice.effects, "pinsValue"),
     chartCaveat: selectEffects(choice.effects, "overridesChart")[0]?.text,
     baseCaveat: selectEffects(choice.effects, "overridesBase")[0]?.text,

@@ -14,7 +14,7 @@ import {
   listReorderedLists,
   splitDifference,
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import { findFieldBase, mayHaveBeenApplied } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { predict, predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import {
@@ -61,6 +61,8 @@ export interface PlanRow extends DifferingField {
   readonly isSameValue?: boolean;
   /** Set if the field is in one of several containers of a pod. */
   readonly hasOtherContainers?: true | undefined;
+  /** Set for an addition that has no base, so that it may as well put back what was removed in the cluster. */
+  readonly lacksBase?: true;
   /** Shown instead of the values, which are then undefined. */
   readonly summary?: string;
 }
@@ -158,6 +160,7 @@ function toPlanRows(
     effect,
     managers: [...new Set(managers.map(({ manager }) => manager))],
     author: managers.length === 0 ? admission : formatOwnerNames(snapshot, managers),
+    ...(rows.some((row) => mayUndoUnseenRemoval(snapshot, row)) && { lacksBase: true as const }),
   };
   // The live value is left out too, since it may have been filled in from a Secret.
   if (rows.some((row) => dependsOnUnknownValue(snapshot, row)))
@@ -178,6 +181,17 @@ function toPlanRows(
   // Equal copies of a list item that end alike share a row.
   const copies = groupBy(planRows, ({ before = null, after = null }) => printContent([before, after]));
   return [...copies.values()].map(([first]) => first);
+}
+
+function mayUndoUnseenRemoval(snapshot: Snapshot, row: DiffRow): boolean {
+  const { path, written, theirs, isChanged } = row;
+  return (
+    isChanged &&
+    written !== undefined &&
+    theirs === undefined &&
+    rateRow(snapshot, row) === undefined &&
+    mayHaveBeenApplied(snapshot, path)
+  );
 }
 
 /** The stored result may have the live spelling, so a row of equal values shows that of the file. */

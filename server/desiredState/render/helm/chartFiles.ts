@@ -83,6 +83,7 @@ const renderedFilePattern =
 export function createChartReader(
   unsavedTexts: ReadonlyMap<string, string> = new Map(),
   gitSource?: GitSource,
+  restoredFiles: readonly string[] = [],
 ): ChartReader {
   const readSemaphore = createSemaphore(16);
   const usage = { files: 0, bytes: 0 };
@@ -153,6 +154,11 @@ export function createChartReader(
 
     await runDiskOperation(location, () => statPath(location));
     await visitPath(location, "", 0);
+    for (const file of restoredFiles) {
+      const name = path.relative(location, file).split(path.sep).join("/");
+      if (!name.startsWith("../") && !isArchive(name) && !chartFiles.has(name) && !refusalsByName.has(name))
+        chartFiles.set(name, { file, content: await readContent(file) });
+    }
     if (!chartFiles.has("Chart.yaml")) throwChartFileError("broken", location, "has no Chart.yaml");
     const readsFiles =
       refusalsByName.size > 0 &&

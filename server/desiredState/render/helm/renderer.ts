@@ -156,7 +156,7 @@ export function createChartRenderer(): ChartRenderer {
       const loadOptions = {
         ...options,
         fetchedChartCache,
-        reader: createChartReader(options.open, options.gitSource),
+        reader: createChartReader(options.open, options.gitSource, options.restoredFiles),
       };
       const chart = await loadChart(requestedRelease, loadOptions);
       const templates = listChartFilesInFolder(chart, "templates/");

@@ -25,6 +25,7 @@ import {
   getValidationErrorPath,
   listIntendedPathsOfTypos,
 } from "../schemaProblems.ts";
+import { differsBesidePlaceholders } from "../takenPlaceholders.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
 import type { DiffRow } from "./rows.ts";
 import { readRowValue } from "./rows.ts";
@@ -38,7 +39,7 @@ function computeDoubt(snapshot: Snapshot, row: DiffRow): boolean {
   // Without a schema, it is not known how lists merge, or whether status is a subresource.
   if (kind.schemaSource === "deduced" && ([mine, theirs].some(isList) || isAtOrBelow(path, fieldPath("status"))))
     return true;
-  return dependsOnUnknownValue(snapshot, row);
+  return dependsOnUnknownValue(snapshot, row) && !differsBesidePlaceholders(snapshot, row);
 }
 
 /** Whether a later declaration of the same object decides the row, and so has its finding. */

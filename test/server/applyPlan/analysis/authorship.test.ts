@@ -337,12 +337,12 @@ describe("somebody has revoked the rule for secrets", () => {
     ]);
   });
 
-  test("the history of a moved file does not start with the move", async () => {
+  test("the history of a moved file goes on under its former name", async () => {
     const repository = revoked();
     repository.commit(-minute, { "old.yaml": printRole("pods secrets") });
     rmSync(path.join(repository.root, "old.yaml"));
     repository.commit(3 * day, edited);
-    expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
+    expect(await judge(repository)).toMatchObject({ changedBy: "both-apart" });
   });
 
   test.each([-30, 3 * day])("a shallow clone of a commit at %i s proves nothing", async (seconds) => {
@@ -417,12 +417,12 @@ describe("somebody has revoked the rule for secrets", () => {
       expect(`${changedBy} ${merged}`).toBe(expected);
     });
 
-    test("a commit whose patch has been deleted since cannot be rendered", async () => {
+    test("a commit whose patch has been deleted since is rendered with it", async () => {
       const repository = revoked();
       repository.commit(-minute, { ...overlay, ...patch });
       rmSync(path.join(repository.root, "prod/patch.yaml"));
       repository.commit(2 * day, overlay);
-      expect(await judge(repository, choices)).toMatchObject({ changedBy: "unknown" });
+      expect(await judge(repository, choices)).toMatchObject({ changedBy: "both-apart" });
     });
   });
 

@@ -36,7 +36,7 @@ describe("a comment in Windows-1252", () => {
     const { root, text, run } = setUp("kind: ConfigMap\ndata:\n  a: x\n", "data:\n  a: z # @kubectl-edit=Update\n");
     const file = path.join(root, "web.yaml");
     writeFileSync(file, encode(text));
-    const { code, stderr } = await run("fix --keep-live --write");
+    const { code, stderr } = await run("fix --keep-live data.a --write");
     expect([code, readFileSync(file)]).toEqual([1, encode(text)]);
     expect(stderr).toContain("web.yaml is not UTF-8 text");
   });
