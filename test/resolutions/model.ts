@@ -128,6 +128,7 @@ export interface Resolution {
   readonly consequences: readonly Consequence[];
   readonly nextApply: "holds" | "contestedIfRewritten" | "contested";
   readonly laterEdit: "arrives" | "conflicts" | "ignored" | "notInFile";
+  readonly overridesBase?: true;
   readonly otherConflicts: number;
 }
 
@@ -189,6 +190,8 @@ export type FailureKind =
   | "intent-not-met"
   | "later-edit-lost"
   | "later-edit-mispredicted"
+  | "source-edit-lost"
+  | "kept-change-lost"
   | "no-resolution"
   | "unreported-overwrite"
   | "unreported-lost-edit"

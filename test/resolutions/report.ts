@@ -116,6 +116,7 @@ export function describeFigures(played: readonly PlayedHistory[]): string {
     ),
     `  without those whose answer is not on offer, as for a required field: ${describeRecommended(withAnswerOffered)}`,
     `  of these, under well-known names: ${describeRecommended(withAnswerOffered.filter(({ hasUnknownManager }) => !hasUnknownManager))}`,
+    `Edits of the values or the base that were judged: ${countRemarks("source-edit-judged")}`,
     `Later edits that were judged: ${countRemarks("later-edit-judged")}`,
     `Recommendations whose access was compared with kubectl auth can-i: ${countRemarks("access-judged")}`,
     `Applies without a promise of success, because something was not checked: ${countRemarks("not-checked")}`,

@@ -3,7 +3,7 @@ import { packTgzArchive } from "../../../server/io/remoteSources/archive.ts";
 import { printYaml } from "../../controllers/generate/print.ts";
 import type { Json, Manifest } from "../../controllers/manifest.ts";
 import type { History, Layout } from "../model.ts";
-import { readAt, writeAt } from "../paths.ts";
+import { type Path, readAt, writeAt } from "../paths.ts";
 import { createStub, findObject, listTouchedCells, toObjectName } from "./manifests.ts";
 import type { Place } from "./subjects.ts";
 
@@ -18,6 +18,16 @@ export const sourcePaths: Readonly<Record<Layout, string>> = {
 };
 
 export const valuesFile = "prod.yaml";
+
+/** A value of every chart that has nothing to do with the history. It turns on a label of this name. */
+export const switchKey = "audited";
+
+/** Where the values or the base have a place, if they have it. */
+export function locateInSources({ layout }: History, id: string, place: Place): { file: string; path: Path } {
+  return layout === "overlay"
+    ? { file: `base/${toFileName(place.subject.create(id))}`, path: place.path }
+    : { file: valuesFile, path: [toValueKey(place)] };
+}
 
 /** A place that the values or the overlay set. */
 interface Parameter {
@@ -103,7 +113,7 @@ function printChart(
   objects: readonly Manifest[],
   parameters: readonly Parameter[],
 ): Record<string, string> {
-  const defaults: Json = { autoscaling: { enabled: false } };
+  const defaults: Json = { autoscaling: { enabled: false }, [switchKey]: false };
   for (const { place, object, value, fallback } of parameters) {
     defaults[toValueKey(place)] = fallback ?? (Array.isArray(value) ? [] : {});
     writeAt(object, place.path, `__${toValueKey(place)}__`);
@@ -116,7 +126,10 @@ function printChart(
     );
   const templates = Object.entries(printObjects(`${folder}/templates`, objects)).map(([file, text]) => [
     file,
-    toTemplate(text),
+    toTemplate(text).replace(
+      /^ {2}labels:\n/m,
+      `$&    {{- if .Values.${switchKey} }}\n    ${switchKey}: "true"\n    {{- end }}\n`,
+    ),
   ]);
   return {
     [`${folder}/Chart.yaml`]: printYaml({ apiVersion: "v2", name: "shop", version: "1.0.0" }),

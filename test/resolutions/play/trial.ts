@@ -1,6 +1,6 @@
 /**
- * Carries out one set of choices with the real tools: the steps, the apply, the other writers, the next apply, and a
- * later edit.
+ * Carries out one set of choices with the real tools: the steps, the apply, the other writers, the next apply, two
+ * deployments with edits beside the fields, and a later edit of the fields themselves.
  */
 import { listNewAccess } from "../judge/access.ts";
 import { hasWrittenTo, judgeDifferences, judgeEdits, judgeNextApply, type Trial } from "../judge/outcome.ts";
@@ -10,6 +10,7 @@ import { playLaterEdits } from "./laterEdit.ts";
 import { readLiveObjects } from "./objects.ts";
 import { runProduct } from "./product.ts";
 import type { Site } from "./site.ts";
+import { playSourceEdits } from "./sourceEdits.ts";
 import { carryOutSteps, listOptions } from "./steps.ts";
 import { writeAgain } from "./writers.ts";
 
@@ -19,6 +20,7 @@ export type Remark =
   | "hedged-for-idle-writer"
   | "contest-did-not-happen"
   | "later-edit-judged"
+  | "source-edit-judged"
   | "access-judged"
   | "not-checked";
 
@@ -104,6 +106,7 @@ export async function playTrial(
   const rewritten = activeWriters.length > 0 ? await readLiveObjects(site) : after;
   const nextError = await deployer.deploy(site, laterOptions);
   const next = { activeWriters, before: rewritten, error: nextError, after: await readLiveObjects(site) };
+  const sourceEdits = await playSourceEdits(site, trial, next, laterOptions);
   const later = await playLaterEdits(site, trial, next, laterOptions);
   const hedges = choices
     .filter(({ field, resolution }) => resolution.nextApply !== "holds" && !hasWrittenTo(field, activeWriters, site.id))
@@ -117,12 +120,14 @@ export async function playTrial(
       ...newAccess,
       ...judgeEdits(trial, before, after),
       ...judgeNextApply(trial, next),
+      ...sourceEdits.failures,
       ...later.failures,
     ],
     remarks: [
       ...gaps,
       ...hedges,
       ...(judgeAccess ? (["access-judged"] as const) : []),
+      ...Array<Remark>(sourceEdits.judgedCount).fill("source-edit-judged"),
       ...Array<Remark>(later.judgedCount).fill("later-edit-judged"),
     ],
   };

@@ -273,3 +273,20 @@ spec:
   await takeTheirs("env[MODE].value");
   expect(read("prod/web.yaml")).toBe(patch.replace("'fast'", "'slow'"));
 });
+
+test("a patch of version 0.9.0, which names unchanged variables, is extended and keeps their order", async () => {
+  const sample = readFileSync(path.join(import.meta.dirname, "../../data/formatV1/overlay-08a14e37.yaml"), "utf8");
+  const base = web
+    .replace(/ +- name: proxy\n.*\n/, "")
+    .replace("- name: app", "- name: web")
+    .replace("ZONE", "QUEUE")
+    .replace("LAST", "POOL");
+  const deployed = base.replace('value: "1"', 'value: "4"');
+  const files = {
+    "base/web.yaml": base,
+    "prod/kustomization.yaml": sample.replace("name: web\n", "name: web\n        namespace: shop\n"),
+  };
+  const { build, takeTheirs } = setUp(files, printLive(deployed, [hotfixes[3]]));
+  await takeTheirs("value");
+  expect(build()).toEqual([parse(deployed.replace("value: fast", "value: slow"))]);
+});

@@ -58,13 +58,23 @@ export function planFreeing(
   const { managedFields } = target.live;
   const { entries, sharedPaths } = findManualOwnership(snapshot, paths);
   const changes = entries.map((entry) => removeFields(entry, paths));
-  // The first apply to an object without any entry conflicts with `before-first-apply` on all fields.
   const leavesNoEntry = changes.filter(({ kind }) => kind === "remove").length === managedFields.length;
-  const patch =
-    changes.length === 0 || leavesNoEntry ? undefined : buildEntryPatch(snapshot, target.live, changes, siblings);
+  const additions = leavesNoEntry ? entries.slice(0, 1).flatMap((entry) => copyToApplier(snapshot, entry)) : [];
+  if (changes.length === 0 || (leavesNoEntry && additions.length === 0)) return undefined;
+  const patch = buildEntryPatch(snapshot, target.live, [...changes, ...additions], siblings);
   const purpose = `make the ${pluralize(paths.length, "field", "fields")} yours again`;
   const command = patch && buildPatchCommand(target, purpose, patch.operations);
   return command && { ...command, freedPaths: sharedPaths, ...(siblings?.mayFollowOther && { replacesEarlier: true }) };
+}
+
+/**
+ * The first apply to an object without any entry conflicts with `before-first-apply` on all fields. So the last entry's
+ * fields go to the applier, as its next apply would have it.
+ */
+function copyToApplier({ applier, object }: Snapshot, entry: ManagedFieldsEntry): readonly EntryChange[] {
+  if (!applier.decided || applier.with !== "server-side") return [];
+  if (entry.apiVersion !== object.apiVersion || entry.subresource) return [];
+  return [{ kind: "add", after: { ...entry, manager: applier.manager, operation: "Apply" } }];
 }
 
 /** Finds those of the fields that edits by hand own, and the entries of these edits. */
