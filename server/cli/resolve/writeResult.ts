@@ -3,6 +3,7 @@
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
 import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../applyPlan/queries/public.ts";
 import type { Preview } from "../../applyPlan/types/public.ts";
@@ -83,6 +84,7 @@ export function printNextSteps(
   else if (fields.length + verdict.leftOutFields.length === 0) lines.push(describeRunWithoutChoices(run, verdict));
   else {
     lines.push("Next:", ...describeNextSteps(run, result, written).map((step, index) => `  ${index + 1}. ${step}`));
+    lines.push(...describeJoinedCommands(result, written));
     const isDecided = openFields.length + verdict.leftOutFields.length + verdict.otherErrorCount === 0;
     if (isDecided && !(verdict.succeeds && deferral)) lines.push(describeApplyAfterSteps(run, verdict));
     if (deferral !== undefined) lines.push(describeDeferral(deferral, preview));
@@ -104,6 +106,13 @@ export function printNextSteps(
     );
   }
   return `${[...lines, ...describeRemainingLoss(run)].map(sanitizeLine).join("\n")}\n`;
+}
+
+/** The commands without a context must each run against their own cluster, so they are never joined. */
+function describeJoinedCommands({ preview }: CombinedResult, written: WrittenResult | undefined): readonly string[] {
+  const lines = written?.commands.map(({ line }) => line) ?? [];
+  if (lines.length < 2 || preview.commands.some(({ lacksContext }) => lacksContext)) return [];
+  return [`To run the ${lines.length} commands at once:`, `  ${getShellSyntax().joinSteps(lines)}`];
 }
 
 /** Whether the commands are all that is left to do, and are short enough to need no run with `--write`. */
