@@ -64,20 +64,3 @@ export function readChartDigest(patchText: string): string | undefined {
 export function withChartDigest(patchText: string, digest: string): string {
   return patchText.replace(digestLinePattern, "").replace(/^(?:#.*\n)*/, `$&${digestComment} ${digest}\n`);
 }
-
-/**
- * Whether a line of a post-renderer, or of its setting, holds nothing of the chart's or the user's values, so that a diff may show
- * it. The values in a patch are indented further than its target and its operations.
- */
-export function isPublicPostRendererLine(content: string, line: string): boolean {
-  if ([postRendererScript, postRendererPlugin, postRendererAttributes].includes(content)) return true;
-  if (/^ *(?:postRenderer: sh|postRendererArgs:|- [\w./-]{1,200}-post-renderer\/post-render\.sh)$/.test(line))
-    return true;
-  if (!content.startsWith(emptyPostRendererPatches)) return false;
-  return (
-    emptyPostRendererPatches.split("\n").includes(line) ||
-    /^ {4}# Keeps a change [\w., -]{1,300}$|^ {4}(?:apiVersion: [\w./]{1,99}|metadata:)$/.test(line) ||
-    (line.startsWith("    #") && readChartDigest(`${line.trimStart()}\n`) !== undefined) ||
-    /^[ -]{0,6}(?:target:|patch: \|-?|op: \w+|path: \/\S*)$|^ {4}(?:group|kind|name|namespace): \S+$/.test(line)
-  );
-}

@@ -76,7 +76,7 @@ function isCausedByValueAtRange({ range, code, causeValue }: FindingRange): bool
 }
 
 /** Kinds and keys under which deployers and kustomize take values or variables. */
-const inlineValuesPattern =
+export const inlineValuesPattern: RegExp =
   /\b(?:HelmRelease|HelmChart|HelmChartConfig|ApplicationSet)\b|\b(?:helm|valuesInline|substitute|values\.ya?ml)["']?:/;
 
 function redactExceptFindings(text: string, offset: number, findings: readonly FindingRange[]): string {

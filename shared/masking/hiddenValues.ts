@@ -21,6 +21,7 @@ import {
   valueAt,
 } from "../fieldpath/value.ts";
 import type { Range } from "../manifest/model.ts";
+import type { SchemaType } from "../schema/model.ts";
 import { encodeBase64 } from "../util/encoding.ts";
 import { replaceFormerSecrets } from "./formerSecrets.ts";
 import { judgePath, mapTexts, maskLikelySecrets } from "./likelySecrets.ts";
@@ -38,6 +39,17 @@ export type Secrets = readonly {
   readonly isSuspected: boolean;
 }[];
 
+/** The secrets of some manifests, and those of their versions in the cluster. Not for output. */
+export interface UnitSecrets extends Readonly<Record<"written" | "live", Secrets>> {
+  /** These are public. Only live objects count, or a stranger could make a guess public by naming an object so. */
+  readonly liveNames: readonly string[];
+}
+
+export interface ObjectSecrets extends UnitSecrets {
+  /** What the object's findings may quote. `stored` are the live object and that of Helm's last release. */
+  readonly versions?: { readonly written: Value; readonly stored: readonly Value[]; readonly type: SchemaType };
+}
+
 export interface MaskingOptions {
   /** Shows what is hidden only by its name or its form. */
   readonly showsHidden?: true | undefined;
@@ -46,6 +58,8 @@ export interface MaskingOptions {
 interface HiderOptions extends MaskingOptions {
   /** These are no secret although a Secret has them too, such as the name of a Service. */
   readonly publicTexts?: ReadonlySet<string>;
+  /** Finds the secrets of other objects. */
+  readonly alsoHidden?: SecretSearch | undefined;
 }
 
 /** Hides the values of one side. `path` leads from the object to the value. */
@@ -58,6 +72,8 @@ export interface ValueHider {
   list(value: Value | undefined, path: FieldPath): readonly string[];
   /** Whether what may be a credential in a text is hidden. */
   hides(secret: LikelySecret, text: string): boolean;
+  /** Whether a text is the value of a Secret, or another that `showsHidden` does not show. */
+  isCertain(text: string): boolean;
   /** Lists those of the hidden texts that `showsHidden` would show. */
   listSuspected(value: Value | undefined, path: FieldPath): readonly string[];
 }
@@ -140,7 +156,7 @@ export function decideMasking(
 export function decideLiveMasking(
   objects: readonly (Value | undefined)[],
   digest: KeyedHashFunction,
-  { stored = [], ...options }: MaskingOptions & { readonly stored?: Secrets } = {},
+  { stored = [], ...options }: Omit<HiderOptions, "publicTexts"> & { readonly stored?: Secrets } = {},
 ): ValueHider {
   const publicTexts = new Set(objects.flatMap((object) => stringAt(object, "metadata", "name") ?? []));
   const secrets = objects.flatMap((object) => collectSecrets(object));
@@ -154,18 +170,21 @@ function createHider(secrets: Secrets, digest: KeyedHashFunction, options: Hider
   const certainTexts = new Set(certainSecrets.map(({ text }) => text));
   // The search passes over plain texts, such as a Secret's value that is one short word.
   const isCertain = (word: string): boolean =>
+    certainTexts.size > 0 &&
     [word, maskText(word, digest), maskText(`${word}\n`, digest)].some((form) => certainTexts.has(form));
   function isOnlySuspected({ start, end, word }: LikelySecret, text: string): boolean {
-    return certainTexts.size === 0 || ![word, ...(text.slice(start, end).match(/\w+/g) ?? [])].some(isCertain);
+    return ![word, ...(text.slice(start, end).match(/\w+/g) ?? [])].some(isCertain);
   }
   const hides: ValueHider["hides"] = (secret, text) => !showsHidden || !isOnlySuspected(secret, text);
   const findHidden = (text: string, likely: readonly LikelySecret[]): readonly Range[] => [
     ...likely.filter((secret) => hides(secret, text)),
     ...search(text),
+    ...(options.alsoHidden?.(text) ?? []),
   ];
   return {
     search,
     hides,
+    isCertain,
     mask: (value, path, alsoHidden) =>
       maskLikelySecrets(value, path, digest, (text, likely) => [
         ...findHidden(text, likely),

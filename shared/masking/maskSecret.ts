@@ -12,16 +12,16 @@
  *
  * A password outside a Secret is needed whole, to validate and to edit. `hiddenValues.ts` decides once for a plan which
  * of those are hidden, and `server/applyPlan/masking` applies that before any printer:
- * - `likelySecrets.ts` finds them by their names, and `secretSearch.ts` wherever else they, or a Secret's value, occur.
+ * - `likelySecrets.ts` finds them by their names and forms, and `secretSearch.ts` wherever else they, or a Secret's value, occur.
  * - `secretNames.ts` is the one judge of names. `chartSecrets.ts` adds a chart's values, and `formerSecrets.ts` what a
  *   field had before it got a secret.
- * - `quotedValues.ts` takes them out of a sentence, and `sourceValues.ts` out of a file's lines.
+ * - `quotedValues.ts` takes them out of a sentence, and `sourceValues.ts` out of a file's lines and an edit's diff.
+ * - `maskedParts.ts` finds what a file has in their place, for an edit and for `savedValues.ts`.
  *
  * Text cannot be masked as it enters, since edits and tools need it whole. It is redacted where it leaves:
  * - `writtenText.ts`: what a rule may quote of a manifest.
  * - `redactSource.ts`: a manifest's text, with dots for whatever `maskSecret` would mask.
  * - `codeFrames.ts`: the lines around a finding. Any value of a chart may be secret, so only the finding's is shown.
- * - `rewriteDiffs.ts`: the diff of a file that `fix` or `resolve` edits. `yamlStructure.ts` keeps its keys readable.
  * - `outlines.ts`: the diff of an input that was not rendered, such as values, an env file or a SOPS file.
  * - `toolErrors.ts`: the error of a tool. `helmErrors.ts` and `kustomizeErrors.ts` say which inputs are secret.
  * - `pluginOutput.ts`: what a kubeconfig's credential plugin prints.

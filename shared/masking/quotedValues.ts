@@ -31,11 +31,19 @@ export function createQuoteSearch(hiddenTexts: readonly string[]): SecretSearch 
       },
     ]);
     const shortTexts = [...sentence.matchAll(shortWordPattern)].flatMap(({ 0: text, index }) =>
-      forms.has(text) ? { start: index, end: index + text.length } : [],
+      forms.has(text) && !isProse(sentence, text, index) ? { start: index, end: index + text.length } : [],
     );
     const longExcerpts = excerpts.filter(({ start, end }) => end - start >= minSecretLength);
     return [...searchWhole(sentence), ...longExcerpts, ...shortTexts];
   };
+}
+
+/** Masking the "a" of a sentence would garble it, and tell the reader that this is the password. */
+function isProse(sentence: string, word: string, index: number): boolean {
+  return (
+    /^(?:an?|the|and|or|as|at|be|by|for|has|i[fnst]|not?|o[fn]|so|to|you)$/.test(word) &&
+    sentence.charAt(index - 1) === " "
+  );
 }
 
 function listQuotedForms(text: string): readonly string[] {
@@ -49,16 +57,21 @@ function listEllipses(sentence: string): readonly number[] {
 }
 
 /**
- * Finds the words at which a value was cut. In a sentence about a hidden value they are hidden whatever they are, since
- * masking only those that match would confirm the start of a guess.
+ * Finds the words at which a value was cut, unless they come from one of the cluster's `shownTexts`. Masking only those
+ * that match a hidden value would confirm the start of a guess.
  */
-export const findCutWords: SecretSearch = (sentence) =>
-  !sentence.includes("…")
-    ? []
-    : [...sentence.matchAll(/[^\s"]+/g)].flatMap(({ 0: word, index }) => {
-        const value = word.replace(/[),.;:]{1,3}$/, "");
-        return value.includes("…") && value !== "…" ? { start: index, end: index + value.length } : [];
-      });
+export function createCutWordSearch(shownTexts: readonly string[]): SecretSearch {
+  const isShown = (part: string): boolean => part === "" || shownTexts.some((text) => text.includes(part));
+  return (sentence) =>
+    !sentence.includes("…")
+      ? []
+      : [...sentence.matchAll(/[^\s"]+/g)].flatMap(({ 0: word, index }) => {
+          const value = word.replace(/[),.;:]{1,3}$/, "");
+          return value.includes("…") && !value.split("…").every(isShown)
+            ? { start: index, end: index + value.length }
+            : [];
+        });
+}
 
 /** Puts a placeholder in place of each range and the quotes around it. That of an excerpt has no length. */
 export function replaceQuotedValues(sentence: string, ranges: readonly Range[]): string {

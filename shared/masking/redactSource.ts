@@ -6,10 +6,40 @@ import type { Range } from "../manifest/model.ts";
 import { parseDocument } from "../manifest/parseDocument.ts";
 import { resolveAlias, type YamlNode } from "../yaml/node.ts";
 import { maskSecret, mentionsSecretKind } from "./maskSecret.ts";
+import { isHarmless } from "./settingValues.ts";
+import { readTextLines } from "./textLines.ts";
 
 export function redactSecrets(text: string): string {
   const documents = splitDocuments(text).map((document) => document.text);
   return documents.map((document) => (/secret|\\/i.test(document) ? redactDocument(document) : document)).join("");
+}
+
+/** Like `redactSecrets`, but leaves the documents that are no objects to `findSecretData`. */
+export function redactSecretObjects(text: string): string {
+  return splitDocuments(text)
+    .map(({ text: document }) =>
+      /secret|\\/i.test(document) && parseDocument(document).kind === "objects" ? redactDocument(document) : document,
+    )
+    .join("");
+}
+
+/** Finds the data of a Secret where it is only text: in a template, a patch or a generator. */
+export function findSecretData(text: string): readonly Range[] {
+  if (!/\bkind["']?: *["']?Secret\b|secretGenerator/.test(text)) return [];
+  // A JSON patch names the Secret as its `target`, and has the data as its `value`.
+  const keyPattern = /\btarget["']?:/.test(text)
+    ? /\b(?:data|stringData|literals|value)["']?:/
+    : /\b(?:data|stringData|literals)["']?:/;
+  let blockStart: number | undefined;
+  return readTextLines(text).flatMap(({ text: line, offset, indentation, contentStart, isItem, valueStart }) => {
+    const isAction = /^\{\{(?:(?!\}\}).)*\}\}$/.test(line.slice(indentation));
+    const isInBlock = blockStart !== undefined && (isAction || indentation + Number(isItem) > blockStart);
+    const key = isInBlock ? null : keyPattern.exec(line);
+    if (!isInBlock) blockStart = key === null ? undefined : contentStart;
+    const start = key === null ? valueStart : key.index + key[0].length;
+    const value = line.slice(start);
+    return blockStart === undefined || isHarmless(value) ? [] : { start: offset + start, end: offset + line.length };
+  });
 }
 
 function redactDocument(text: string): string {

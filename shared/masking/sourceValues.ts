@@ -6,20 +6,24 @@
 import { parseDocumentTrees, splitDocuments } from "../manifest/documents.ts";
 import { type Range, shiftRange } from "../manifest/model.ts";
 import { resolveAlias, type ScalarNode, type YamlNode } from "../yaml/node.ts";
+import { inlineValuesPattern } from "./codeFrames.ts";
 import type { ValueHider } from "./hiddenValues.ts";
 import { findLikelySecrets } from "./likelySecrets.ts";
 import { createQuoteSearch } from "./quotedValues.ts";
 import { replaceWithDots } from "./ranges.ts";
+import { findSecretData, redactSecretObjects } from "./redactSource.ts";
+import { findSecretForms } from "./secretForms.ts";
 import { judgeEntry, judgeItem, type Secrecy } from "./secretNames.ts";
 import type { SecretSearch } from "./secretSearch.ts";
-import { isPlainText } from "./settingValues.ts";
+import { isHarmless, isPlainText } from "./settingValues.ts";
+import { minSecretLength } from "./storedValues.ts";
 
 /** Gives a file's text with dots for what is hidden. `formerText` is the text before the edits that led to it. */
 export type SourceRedactor = (text: string, formerText?: string) => string;
 
 export interface SourceSecrets {
-  readonly hides: ValueHider["hides"];
-  readonly inAnyLine: SecretSearch;
+  /** The decision for the values of files. */
+  readonly written: ValueHider;
   /** Finds the values of the cluster, which only an edit can have brought into the file. */
   readonly inNewLine: SecretSearch;
   /**
@@ -31,16 +35,25 @@ export interface SourceSecrets {
 
 type NamedSearch = (text: string, secrecy: Secrecy) => readonly Range[];
 
-export function createSourceRedactor({ hides, inAnyLine, inNewLine, outsideManifest }: SourceSecrets): SourceRedactor {
-  const find: NamedSearch = (text, secrecy) => findLikelySecrets(text, secrecy).filter((secret) => hides(secret, text));
+export function createSourceRedactor({ written, inNewLine, outsideManifest }: SourceSecrets): SourceRedactor {
+  const find: NamedSearch = (text, secrecy) =>
+    findLikelySecrets(text, secrecy).filter((secret) => written.hides(secret, text));
+  // A Secret's value is hidden at its source however plain it is, unless it is a switch or a small number.
+  const findInValues: NamedSearch = (text, secrecy) =>
+    text.length >= minSecretLength && !isHarmless(text) && written.isCertain(text)
+      ? [{ start: 0, end: text.length }]
+      : find(text, secrecy);
   function findInDocument(text: string): readonly Range[] {
     const { roots, error, hasTemplateSyntax } = parseDocumentTrees(text);
-    const trees = error === undefined && !hasTemplateSyntax ? roots : [];
-    const isManifest = trees.length > 0 && trees.every((root) => findText(root, "apiVersion") !== undefined);
+    if (error !== undefined || hasTemplateSyntax)
+      return [...outsideManifest(text), ...find(text, "plain"), ...findSecretData(text)];
+    const isManifest = roots.length > 0 && roots.every((root) => findText(root, "apiVersion") !== undefined);
+    const hasValues = !isManifest || inlineValuesPattern.test(text);
     return [
       ...(isManifest ? [] : outsideManifest(text)),
-      ...trees.flatMap((root) => findInNode(text, root, "plain", find)),
+      ...roots.flatMap((root) => findInNode(text, root, "plain", hasValues ? findInValues : find)),
       ...findInComments(text, find),
+      ...findSecretData(text),
     ];
   }
   return (text, formerText = text) => {
@@ -54,15 +67,17 @@ export function createSourceRedactor({ hides, inAnyLine, inNewLine, outsideManif
     const inNewLines = [...text.matchAll(/[^\n]+/g)].flatMap(({ 0: line, index }) =>
       formerLines.has(line) ? [] : inNewLine(line).map((range) => shiftRange(range, index)),
     );
-    return replaceWithDots(text, [...byName, ...inAnyLine(text), ...inNewLines]);
+    return replaceWithDots(redactSecretObjects(text), [...byName, ...written.search(text), ...inNewLines]);
   };
 }
 
 /** A setting that is commented out keeps its value. A sentence that only speaks of a secret is left readable. */
 function findInComments(text: string, find: NamedSearch): readonly Range[] {
-  return [...text.matchAll(/(?<!\S)#[ \t#-]{0,40}[\w.-]{1,200}[:=].*/g)].flatMap(({ 0: comment, index }) =>
-    find(comment, "plain").map((range) => shiftRange(range, index)),
-  );
+  return [...text.matchAll(/(?<!\S)#.*/g)].flatMap(({ 0: comment, index }) => {
+    const isSetting = /^#[ \t#-]{0,40}[\w.-]{1,200}[:=]/.test(comment);
+    const ranges = isSetting ? find(comment, "plain") : findSecretForms(comment, false);
+    return ranges.map((range) => shiftRange(range, index));
+  });
 }
 
 function findInNode(text: string, node: YamlNode, secrecy: Secrecy, find: NamedSearch): readonly Range[] {

@@ -86,6 +86,14 @@ export function replaceMaskTokens(text: string, describeToken: (bytes: number, t
     : text;
 }
 
+export function removeTokenHashes(text: string): string {
+  return replaceMaskTokens(text, (_, token) => token.replace(/(?<=\d:)[\w-]+/, ""));
+}
+
+export function hasUnhashedToken(text: string): boolean {
+  return text.includes("hidden:") && listMaskTokens(text).some((token) => removeTokenHashes(token) === token);
+}
+
 export function listMaskTokens(text: string): readonly string[] {
   return text.match(maskTokenPattern) ?? [];
 }

@@ -9,6 +9,7 @@ import { formatCount } from "../../../shared/util/text.ts";
 import { type FindingToFix, fixAll, listSimulatedFixes, type SavedFile } from "../../checks/fixes/public.ts";
 import { simulateEdits } from "../../checks/resolutions/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
+import { hideFix } from "../masking/openFiles.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import type { FileFinding, ObjectFinding, PlanFix, ProposedFix } from "../types/findings.ts";
 import type { FileAnalyzer } from "./analysis.ts";
@@ -48,7 +49,8 @@ export function listFixesInRange(
     if (findingsInRange.length === 0) continue;
     for (const target of listFixTargets(analysis, file, document, findingsInRange)) {
       for (const objectFix of listObjectFixes({ ...target, ...context })) {
-        const fix = locateFix(file, document, objectFix, findingsByKey);
+        const located = locateFix(file, document, objectFix, findingsByKey);
+        const fix = analysis.hidesValues ? hideFix(located, target, analysis.getSecrets(file)) : located;
         fixesByKey.set(JSON.stringify([fix.title, listFixEdits(fix), fix.copies]), fix);
       }
     }

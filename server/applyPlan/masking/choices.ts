@@ -4,18 +4,39 @@ import { listScalarTexts, type Value } from "../../../shared/fieldpath/value.ts"
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import type { Masking } from "../../../shared/masking/hiddenValues.ts";
-import { replaceRanges, replaceWithDots } from "../../../shared/masking/ranges.ts";
+import { replaceRanges } from "../../../shared/masking/ranges.ts";
 import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { createPartSearch, createSourceRedactor } from "../../../shared/masking/sourceValues.ts";
 import { maskLine } from "../../../shared/masking/tokens.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { hiddenValueWarning } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { withRedactor } from "../edits/judge/approve.ts";
 import type { Approved, FileEdits } from "../types/change.ts";
+import type { PlanFinding } from "../types/findings.ts";
 import type { ObjectEffects, Preview } from "../types/resolutions.ts";
 import type { Rewrite } from "../types/rewrites.ts";
-import { createSentenceRedactor, type FieldTexts, redactSentences } from "./quotes.ts";
+import { hideFinding, hideHunks } from "./findings.ts";
+import { createSentenceRedactor, type FieldTexts, type ObjectQuotes, redactSentences } from "./quotes.ts";
+
+export function hideFindingWithChoices<Shown extends PlanFinding>(
+  masking: Masking,
+  quotes: ObjectQuotes,
+  finding: Shown,
+): Shown {
+  const texts = listDecidedTexts(quotes, finding);
+  const hidden = hideFinding(masking, quotes, finding, texts);
+  const { dispute } = hidden;
+  if (dispute === undefined) return hidden;
+  const resolutions = dispute.resolutions.map((resolution) => hidePreview(masking, resolution, texts, quotes.search));
+  return { ...hidden, dispute: { ...dispute, hunks: hideHunks(masking, dispute.hunks, texts), resolutions } };
+}
+
+/** The hidden texts of a finding's fields, and of those that its choices decide too. */
+export function listDecidedTexts(quotes: ObjectQuotes, { path, fields = [path], dispute }: PlanFinding): FieldTexts {
+  return quotes.listFieldTexts([...fields, ...(dispute?.resolutions.flatMap((one) => one.coupledPaths) ?? [])]);
+}
 
 /** `texts` are those of the fields that the choice decides, and `searchOthers` finds those of the other fields. */
 export function hidePreview<Shown extends Preview>(
@@ -35,7 +56,6 @@ export function hidePreview<Shown extends Preview>(
   return {
     ...redacted,
     files: hideFiles(masking, preview.files, texts),
-    publicTexts: preview.publicTexts.map((text) => replaceWithDots(text, searchOwn(text))),
     options: redacted.options.map((option) => ({ ...option, arguments: option.arguments.map(maskArgument) })),
     effects: getEffectHider(masking)(searchOthers)(preview.effects),
     ...((hasHiddenPatch || writesHiddenValue(preview.files, texts)) && { writesHiddenValue: true }),
@@ -49,10 +69,10 @@ const getEffectHider = memoize((masking: Masking) =>
   ),
 );
 
-export function hideEffects(
+function hideEffects(
   masking: Masking,
   effects: readonly ObjectEffects[],
-  searchOthers: SecretSearch = masking.written.search,
+  searchOthers: SecretSearch,
 ): readonly ObjectEffects[] {
   return effects.map(({ consequences, incidental, ...rest }) => {
     const hiddenByOriginal = new Map<Consequence, Consequence>();
@@ -90,8 +110,6 @@ function searchKeptLines(masking: Masking, before: Value | undefined): SecretSea
     );
 }
 
-export const hiddenValueWarning = "writes a hidden value into a file, in plain text";
-
 /** `texts` are those of the fields with findings. */
 export function hideRewrite(masking: Masking, rewrite: Rewrite, texts: FieldTexts): Rewrite {
   const { files, keptLive } = rewrite;
@@ -101,10 +119,8 @@ export function hideRewrite(masking: Masking, rewrite: Rewrite, texts: FieldText
     const own = { written: masking.written.list(before, path), live: masking.live.list(after, path) };
     keptTexts.push(own);
     const redacted = redactSentences(outcome, createSentenceRedactor(own, masking.written.search));
-    const searchOwn = createPartSearch([...own.written, ...own.live]);
     return {
       ...redacted,
-      publicTexts: outcome.publicTexts.map((text) => replaceWithDots(text, searchOwn(text))),
       warnings: writesHiddenValue(files, own) ? [...redacted.warnings, hiddenValueWarning] : redacted.warnings,
     };
   });
@@ -118,14 +134,17 @@ export function hideRewrite(masking: Masking, rewrite: Rewrite, texts: FieldText
 }
 
 export function joinFieldTexts(all: readonly FieldTexts[]): FieldTexts {
-  return { written: all.flatMap(({ written }) => written), live: all.flatMap(({ live }) => live) };
+  return {
+    written: all.flatMap(({ written }) => written),
+    live: all.flatMap(({ live }) => live),
+    shown: all.flatMap(({ shown = [] }) => shown),
+  };
 }
 
 function hideFiles(masking: Masking, files: Approved, { written, live }: FieldTexts): Approved {
   const searchOwn = createPartSearch([...written, ...live]);
   const redact = createSourceRedactor({
-    hides: masking.written.hides,
-    inAnyLine: masking.written.search,
+    written: masking.written,
     inNewLine: (line) => [...masking.live.search(line), ...searchOwn(line)],
     outsideManifest: createPartSearch(written),
   });

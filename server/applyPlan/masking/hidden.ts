@@ -7,10 +7,7 @@ declare const mark: unique symbol;
 /** A copy made by spreading keeps the mark. */
 export type Hidden<Shown> = Shown & { readonly [mark]: true };
 
-export type HiddenFinding = PlanFinding & {
-  /** Set if the user must choose about a value that only its name hides. */
-  readonly isHiddenByName?: true;
-};
+export type HiddenFinding = PlanFinding;
 
 /** Only this folder may call it, so `public.ts` does not export it. */
 export function markHidden<Shown>(shown: Shown): Hidden<Shown> {

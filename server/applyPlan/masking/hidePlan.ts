@@ -5,26 +5,17 @@
  * Invariant: what is written is not touched. Edits and patch bodies keep their values, and are not for output.
  */
 
-import type { DiffLine, FieldDiff } from "../../../shared/fieldDiff.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { Hunk } from "../../../shared/hunks/hunks.ts";
 import type { LineIndex } from "../../../shared/manifest/lineIndex.ts";
-import {
-  collectSecrets,
-  decideMasking,
-  type Masking,
-  type MaskingOptions,
-} from "../../../shared/masking/hiddenValues.ts";
-import { createTextSearch, type SecretSearch } from "../../../shared/masking/secretSearch.ts";
+import { collectSecrets, type Masking, type MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
+import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { createPartSearch, createSourceRedactor, type SourceRedactor } from "../../../shared/masking/sourceValues.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import type { PlanRow } from "../../checks/rules/public.ts";
-import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { InputChange, Plan, SourceTexts } from "../types/plan.ts";
 import type { BeforeAfterStates, PlannedObject } from "../types/plannedObject.ts";
-import { hidePreview, hideRewrite, joinFieldTexts } from "./choices.ts";
+import { hideFindingWithChoices, hidePreview, hideRewrite, joinFieldTexts, listDecidedTexts } from "./choices.ts";
 import { type Hidden, markHidden } from "./hidden.ts";
 import {
   createObjectQuotes,
@@ -33,6 +24,7 @@ import {
   noFieldTexts,
   redactSentences,
 } from "./quotes.ts";
+import { decideUnitMasking, joinSecrets } from "./unitSecrets.ts";
 
 export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan> {
   const masking = decideForUnit(plan.objects, options);
@@ -45,19 +37,13 @@ export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan>
     const ownTexts: FieldTexts[] = [];
     const findings = planned.findings.map((finding) => {
       const texts = quotes.listFieldTexts(finding.fields ?? [finding.path]);
-      const coupledPaths = finding.dispute?.resolutions.flatMap((one) => one.coupledPaths) ?? [];
-      const decidedTexts = joinFieldTexts([texts, quotes.listFieldTexts(coupledPaths)]);
       ownTexts.push(texts);
       fieldTexts.push(texts);
       if (finding.dispute?.chosen !== undefined) {
-        chosenTexts.push(decidedTexts);
+        chosenTexts.push(listDecidedTexts(quotes, finding));
         if (!quotes.isEmpty) chosenSearches.add(quotes.search);
       }
-      const isHiddenByName = finding.isDisputed && quotes.differsInNamedValue(finding.fields ?? [finding.path]);
-      return {
-        ...hideFinding(masking, finding, decidedTexts, quotes.search),
-        ...(isHiddenByName && { isHiddenByName }),
-      };
+      return hideFindingWithChoices(masking, quotes, finding);
     });
     const { secrets: _, rows, states, ...rest } = planned;
     // The server's message may quote any field that has a finding.
@@ -74,8 +60,7 @@ export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan>
   const allTexts = joinFieldTexts(fieldTexts);
   const redact = createSentenceRedactor(noFieldTexts, masking.written.search);
   const redactSource = createSourceRedactor({
-    hides: masking.written.hides,
-    inAnyLine: masking.written.search,
+    written: masking.written,
     inNewLine: () => [],
     outsideManifest: createPartSearch(allTexts.written),
   });
@@ -98,9 +83,10 @@ export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan>
   });
 }
 
-function decideForUnit(objects: readonly PlannedObject[], { showsHidden }: MaskingOptions): Masking {
-  const secrets = objects.map(({ secrets, states, rows = [], differsFromBase }) => {
-    if (secrets !== undefined && !differsFromBase) return secrets;
+function decideForUnit(objects: readonly PlannedObject[], options: MaskingOptions): Masking {
+  const secrets = objects.map(({ object, live, secrets, states, rows = [], differsFromBase }) => {
+    const liveNames = live?.state === "live" ? [object.name, object.namespace ?? object.name] : [];
+    if (secrets !== undefined && !differsFromBase) return { ...secrets, liveNames };
     // These objects were not analyzed, or their rows compare two renderings.
     const renderings = [
       ...[states?.before, states?.after].flatMap((state) => collectSecrets(state?.object)),
@@ -110,15 +96,10 @@ function decideForUnit(objects: readonly PlannedObject[], { showsHidden }: Maski
     return {
       written: [...(secrets?.written ?? []), ...(isOfGit ? renderings : [])],
       live: [...(secrets?.live ?? []), ...renderings],
+      liveNames,
     };
   });
-  // Only the names of live objects count, or a stranger could make a guess public by naming an object so.
-  const liveKeys = objects.flatMap(({ object, live }) => (live?.state === "live" ? object : []));
-  return decideMasking(
-    { written: secrets.flatMap(({ written }) => written), live: secrets.flatMap(({ live }) => live) },
-    hashWithProcessKey,
-    { showsHidden, publicTexts: new Set(liveKeys.flatMap(({ name, namespace = name }) => [name, namespace])) },
-  );
+  return decideUnitMasking(joinSecrets(secrets), options);
 }
 
 function hideRow(masking: Masking, row: PlanRow): PlanRow {
@@ -142,54 +123,6 @@ function hideStates(masking: Masking, states: BeforeAfterStates): BeforeAfterSta
     before: before && { ...before, object: masking.live.mask(before.object, []) },
     after: after && { ...after, object: masking.maskResult(after.object, before?.object, []) },
   };
-}
-
-function hideFinding(
-  masking: Masking,
-  finding: ObjectFinding<PlanFinding>,
-  texts: FieldTexts,
-  searchOthers: SecretSearch,
-): ObjectFinding<PlanFinding> {
-  const redacted = redactSentences(finding, createSentenceRedactor(texts, searchOthers));
-  const { diff, dispute } = redacted;
-  const searches = { written: createTextSearch(texts.written), live: createTextSearch(texts.live) };
-  const hideHunk = ({ file, live, ...hunk }: Hunk): Hunk => ({
-    ...hunk,
-    // A hunk is a part of its field, and may lack the name that made it secret.
-    file: file === undefined ? undefined : masking.written.mask(file, hunk.path, searches.written),
-    live: live === undefined ? undefined : masking.live.mask(live, hunk.path, searches.live),
-  });
-  return {
-    ...redacted,
-    ...(diff && { diff: hideDiff(diff, texts, masking.written.search) }),
-    ...(dispute && {
-      dispute: {
-        ...dispute,
-        hunks: dispute.hunks.map(hideHunk),
-        resolutions: dispute.resolutions.map((resolution) => hidePreview(masking, resolution, texts, searchOthers)),
-      },
-    }),
-  };
-}
-
-function hideDiff(diff: FieldDiff, texts: FieldTexts, searchWritten: SecretSearch): FieldDiff {
-  const redactLive = createSentenceRedactor(texts, searchWritten);
-  const redactWritten = createSentenceRedactor({ ...texts, live: [] }, searchWritten);
-  function hideLine(line: DiffLine): DiffLine {
-    const showsLive = (line.side === "theirs") !== (line.change === "removed");
-    const redact = showsLive ? redactLive : redactWritten;
-    const text = redact(line.text);
-    return {
-      ...line,
-      text,
-      // The place of a difference tells how much of a hidden value the other side shares.
-      ...(texts.written.length + texts.live.length > 0 && { highlight: undefined }),
-      ...(line.label !== undefined && { label: redact(line.label) }),
-      ...(line.itemName !== undefined && { itemName: redact(line.itemName) }),
-      ...(line.blockLines && { blockLines: line.blockLines.map(redact) }),
-    };
-  }
-  return { ...diff, lines: diff.lines.map(hideLine) };
 }
 
 function hideTexts(texts: SourceTexts, redact: SourceRedactor): SourceTexts {

@@ -2,6 +2,7 @@
 
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
+import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import {
   collectSecrets,
   decideLiveMasking,
@@ -18,11 +19,12 @@ import { type Hidden, markHidden } from "./hidden.ts";
 
 const templatePath = fieldPath("spec", "template");
 
-/** Equal values get equal tokens, so the objects can still be compared with their records. */
-export function hideLiveObjects(
+/** `unit` is the decision of the objects' release or overlay, if that is known. */
+export function createLiveObjectHider(
   objects: readonly LiveObjectWithSchema[],
   { showsHidden }: MaskingOptions,
-): readonly Hidden<LiveObjectWithSchema>[] {
+  unit?: Masking,
+): ValueHider {
   const versions = objects.flatMap(({ live, rollouts = [], units = [] }) => [
     live.live.object,
     ...rollouts.map(({ template }) => template),
@@ -31,24 +33,34 @@ export function hideLiveObjects(
   const stored = objects
     .flatMap(({ units = [] }) => units)
     .flatMap(({ released, storedSecrets = [] }) => markAsStored([...collectSecrets(released), ...storedSecrets]));
-  const hider = decideLiveMasking(versions, hashWithProcessKey, { showsHidden, stored });
-  return objects.map((object) => {
-    const { live, rollouts, units, findAdmissionChange } = object;
-    return markHidden<LiveObjectWithSchema>({
-      ...object,
-      live: { ...live, live: { ...live.live, object: hider.mask(live.live.object, []) } },
-      rollouts: rollouts?.map((rollout) => ({
-        ...rollout,
-        template: hider.mask(maskFormerTemplate(rollout.template, live.live.object, hashWithProcessKey), templatePath),
-      })),
-      ...(units && {
-        units: units.map((unit) => ({ ...unit, released: unit.released && hider.mask(unit.released, []) })),
-      }),
-      findAdmissionChange(path) {
-        const change = findAdmissionChange?.(path);
-        return change && hideAdmissionChange(hider, change);
-      },
-    });
+  return decideLiveMasking(versions, hashWithProcessKey, { showsHidden, stored, alsoHidden: unit?.live.search });
+}
+
+export function hideLiveObjects(
+  objects: readonly LiveObjectWithSchema[],
+  options: MaskingOptions,
+): readonly Hidden<LiveObjectWithSchema>[] {
+  const hider = createLiveObjectHider(objects, options);
+  return objects.map((object) => hideLiveObject(hider, object));
+}
+
+/** Equal values get equal tokens, so the object can still be compared with its records. */
+export function hideLiveObject(hider: ValueHider, object: LiveObjectWithSchema): Hidden<LiveObjectWithSchema> {
+  const { live, rollouts, units, findAdmissionChange } = object;
+  return markHidden<LiveObjectWithSchema>({
+    ...object,
+    live: { ...live, live: { ...live.live, object: hider.mask(live.live.object, []) } },
+    rollouts: rollouts?.map((rollout) => ({
+      ...rollout,
+      template: hider.mask(maskFormerTemplate(rollout.template, live.live.object, hashWithProcessKey), templatePath),
+    })),
+    ...(units && {
+      units: units.map((unit) => ({ ...unit, released: unit.released && hider.mask(unit.released, []) })),
+    }),
+    findAdmissionChange(path) {
+      const change = findAdmissionChange?.(path);
+      return change && hideAdmissionChange(hider, change);
+    },
   });
 }
 

@@ -2,6 +2,7 @@
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { UnitSecrets } from "../../../shared/masking/hiddenValues.ts";
 import {
   collectSecrets,
   decideMasking,
@@ -10,13 +11,13 @@ import {
 } from "../../../shared/masking/hiddenValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { WriteExplanation } from "../../checks/printers/public.ts";
+import { collectObjectSecrets } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { collectObjectSecrets } from "../analysis/objectSecrets.ts";
-import type { ObjectEffects } from "../types/resolutions.ts";
-import { hideConsequence, hideEffects, joinFieldTexts } from "./choices.ts";
+import { hideConsequence, joinFieldTexts } from "./choices.ts";
 import { type Hidden, markHidden } from "./hidden.ts";
 import { createObjectQuotes, createSentenceRedactor, redactSentences } from "./quotes.ts";
+import { decideUnitMasking, joinSecrets, noSecrets } from "./unitSecrets.ts";
 
 export interface PredictionHider {
   /** Redacts every sentence in `node`, which is about the fields at `paths`. */
@@ -36,26 +37,15 @@ export function createPredictionHider(snapshot: Snapshot, unitMasking?: Masking)
   };
 }
 
-/** Hides the values in simulated changes of which no snapshot is left. */
-export function hideChanges(effects: readonly ObjectEffects[]): readonly ObjectEffects[] {
-  const changes = effects.flatMap(({ consequences }) => consequences);
-  const collect = (side: "before" | "after") =>
-    changes.flatMap(({ path, change }) => collectSecrets(change?.[side], path));
-  return hideEffects(
-    decideMasking({ written: collect("after"), live: collect("before") }, hashWithProcessKey),
-    effects,
-  );
-}
-
 /** The write is the user's own, and no stranger's guess, so its values count as the cluster's. */
 export function hideWrite(
   snapshot: Snapshot,
   { fields, after, ...explanation }: WriteExplanation,
-  { showsHidden }: MaskingOptions,
+  options: MaskingOptions,
+  unit: UnitSecrets = noSecrets,
 ): Hidden<WriteExplanation> {
-  const secrets = collectObjectSecrets(snapshot, true);
-  const live = [...secrets.live, ...collectSecrets(after?.object)];
-  const masking = decideMasking({ written: secrets.written, live }, hashWithProcessKey, { showsHidden });
+  const ofWrite = { ...noSecrets, live: collectSecrets(after?.object) };
+  const masking = decideUnitMasking(joinSecrets([unit, collectObjectSecrets(snapshot, false), ofWrite]), options);
   const texts = joinFieldTexts(
     fields.map(({ path, before, after }) => ({
       written: masking.live.list(after, path),
@@ -66,6 +56,7 @@ export function hideWrite(
     value === undefined ? undefined : masking.live.mask(value, path);
   return markHidden({
     ...redactSentences(explanation, createSentenceRedactor(texts, masking.live.search)),
+    ...(after && { after: { ...after, object: masking.live.mask(after.object, []) } }),
     fields: fields.map((field) => ({
       ...field,
       before: mask(field.before, field.path),

@@ -7,7 +7,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isList, isMap, listScalarTexts, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Masking } from "../../../shared/masking/hiddenValues.ts";
-import { createQuoteSearch, findCutWords, replaceQuotedValues } from "../../../shared/masking/quotedValues.ts";
+import { createCutWordSearch, createQuoteSearch, replaceQuotedValues } from "../../../shared/masking/quotedValues.ts";
 import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { isPlainText } from "../../../shared/masking/settingValues.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
@@ -15,15 +15,18 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 
 /** The hidden texts of the fields that some sentences are about, by the side that has them. */
-export type FieldTexts = Readonly<Record<"written" | "live", readonly string[]>>;
+export interface FieldTexts extends Readonly<Record<"written" | "live", readonly string[]>> {
+  /** The rest of the live values, which anybody may read. */
+  readonly shown?: readonly string[];
+}
 
 export const noFieldTexts: FieldTexts = { written: [], live: [] };
 
 /** What the sentences about one object may quote. */
 export interface ObjectQuotes {
   listFieldTexts(paths: readonly FieldPath[]): FieldTexts;
-  /** Whether the manifest and the cluster differ in a part of these fields that only its name hides. */
-  differsInNamedValue(paths: readonly FieldPath[]): boolean;
+  /** Whether the manifest and the cluster differ in a part of these fields that `showsHidden` would show. */
+  differsInSuspectedValue(paths: readonly FieldPath[]): boolean;
   /** Finds the hidden texts of any field, except what the manifest shows: that may be a stranger's guess. */
   readonly search: SecretSearch;
   /** Whether the object has no hidden text. */
@@ -37,7 +40,7 @@ export function createObjectQuotes(
   if (secrets?.versions === undefined)
     return {
       listFieldTexts: () => noFieldTexts,
-      differsInNamedValue: () => false,
+      differsInSuspectedValue: () => false,
       search: masking.written.search,
       isEmpty: true,
     };
@@ -62,7 +65,7 @@ export function createObjectQuotes(
       ...masking.written.search(text),
       ...searchAll(text).filter(({ start, end }) => !isShown(text.slice(start, end))),
     ],
-    differsInNamedValue: (paths) =>
+    differsInSuspectedValue: (paths) =>
       allTexts.length > 0 &&
       paths.some((path) => {
         const mine = { hider: masking.written, value: valueAtPath(written, path, type) };
@@ -76,6 +79,9 @@ export function createObjectQuotes(
     listFieldTexts(paths) {
       const fields = allTexts.length === 0 ? [] : paths.filter((path) => path.length > 0);
       return {
+        shown: fields.flatMap((path) =>
+          listScalarTexts(masking.live.mask(valueAtPath(stored[0], path, type) ?? null, path)),
+        ),
         written: fields.flatMap((path) => masking.written.list(valueAtPath(written, path, type), path)),
         live: fields.flatMap((path) => [
           ...stored.flatMap((value) => masking.live.list(valueAtPath(value, path, type), path)),
@@ -94,9 +100,13 @@ function listTextsAndKeys(value: Value): readonly string[] {
 export type SentenceRedactor = (sentence: string) => string;
 
 /** `searchOthers` finds the hidden texts of the other fields. */
-export function createSentenceRedactor({ written, live }: FieldTexts, searchOthers: SecretSearch): SentenceRedactor {
+export function createSentenceRedactor(
+  { written, live, shown = [] }: FieldTexts,
+  searchOthers: SecretSearch,
+): SentenceRedactor {
   const ownTexts = [...written, ...live];
-  const searches = ownTexts.length === 0 ? [searchOthers] : [searchOthers, createQuoteSearch(ownTexts), findCutWords];
+  const searches =
+    ownTexts.length === 0 ? [searchOthers] : [searchOthers, createQuoteSearch(ownTexts), createCutWordSearch(shown)];
   return (sentence) => {
     const ranges = searches.flatMap((search) => search(sentence));
     return ranges.length === 0 ? sentence : replaceQuotedValues(sentence, ranges);
@@ -108,7 +118,7 @@ const keysWithoutSentences: ReadonlySet<string> = new Set([
   ...["object", "unit", "file", "path", "fields", "range", "managers", "manager", "chart", "release"],
   ...["snapshot", "secrets", "effect", "patch", "fingerprint", "identity", "causeTexts", "specs", "comparison"],
   ...["objects", "findings", "rows", "states", "texts", "inputChanges", "diff", "hunks", "files", "effects"],
-  ...["resolutions", "recipe", "rewrites", "publicTexts", "arguments", "edit"],
+  ...["resolutions", "recipe", "rewrites", "arguments", "edit"],
 ]);
 
 /** Redacts each text of several words, at any depth. Returns the same instance if nothing changes. */
@@ -133,7 +143,7 @@ function visit(node: unknown, redact: SentenceRedactor): unknown {
   if (node instanceof Map) return new Map([...entries, ...changes]);
   const redactedNode = { ...node, ...Object.fromEntries(changes) };
   return isCommand(redactedNode) && changes.some(([key]) => key === "line")
-    ? markIncomplete(redactedNode)
+    ? { ...redactedNode, line: markIncomplete(redactedNode.line), hasHiddenValues: true }
     : redactedNode;
 }
 
@@ -142,6 +152,6 @@ function isCommand(node: object): node is AdvisedCommand {
 }
 
 /** A shell refuses the line, in place of sending a placeholder to the cluster. */
-function markIncomplete(command: AdvisedCommand): AdvisedCommand {
-  return { ...command, line: `(fill in the hidden values) ${command.line}`, hasHiddenValues: true };
+export function markIncomplete(line: string): string {
+  return `(fill in the hidden values) ${line}`;
 }

@@ -12,6 +12,8 @@ import { createDeadline, raceAbort } from "../../io/async/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { usesEmbeddedManagedFields } from "../liveState/dumps.ts";
 import { type LiveAnswerWithObject, toSavedAnswer } from "../liveState/liveAnswers.ts";
+import { createSnapshotHider } from "../masking/openFiles.ts";
+import { decideUnitMasking } from "../masking/unitSecrets.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
@@ -50,7 +52,11 @@ export async function buildLiveObjectDocument(
   const toLiveObjectResponse = async (describedObject: LiveObjectWithSchema): Promise<LiveObjectResponse> => {
     const deadline = createDeadline(maxLiveReadWaitMs);
     const units = await readDeployingUnits(context, file.target, describedObject, () => deadline);
-    return buildLiveObjectResponse({ ...describedObject, units }, id, path ?? [], manager);
+    return buildLiveObjectResponse(
+      { ...describedObject, units },
+      { id, path: path ?? [], manager },
+      decideUnitMasking(analysis.getSecrets(file)),
+    );
   };
 
   if (object !== undefined && usesEmbeddedManagedFields(sources.live, file, summary)) {
@@ -75,7 +81,10 @@ export async function previewMigration(
   const snapshotOrProblem = await waitForLiveObject(context, locatedObject);
   if ("problem" in snapshotOrProblem) return snapshotOrProblem;
   const title = formatKindAndName(locatedObject);
-  const migration = buildMigrationDiff(snapshotOrProblem);
+  const migration = buildMigrationDiff(
+    snapshotOrProblem,
+    createSnapshotHider(snapshotOrProblem, context.analysis.getSecrets(locatedObject.file)),
+  );
   return "problem" in migration ? { problem: `${title}: ${migration.problem}` } : { title, ...migration };
 }
 

@@ -4,6 +4,7 @@
  */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import type { LiveObjectResponse } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import {
@@ -13,6 +14,7 @@ import {
   printLiveObjectWithOwners,
 } from "../../checks/printers/public.ts";
 import { listDeployingUnits } from "../../desiredState/deployers/public.ts";
+import { createLiveObjectHider, hideLiveObject } from "../masking/liveObjects.ts";
 
 /**
  * Prints the live object or, given `manager`, only that manager's fields. `manager` is one of the names in `managers`
@@ -20,17 +22,18 @@ import { listDeployingUnits } from "../../desiredState/deployers/public.ts";
  */
 export function buildLiveObjectResponse(
   liveObject: LiveObjectWithSchema,
-  id: string,
-  path: FieldPath,
-  manager: string | undefined,
+  { id, path, manager }: { readonly id: string; readonly path: FieldPath; readonly manager: string | undefined },
+  unit: Masking | undefined,
 ): LiveObjectResponse {
   const title = toSanitizedLine(`${liveObject.object.kind} ${liveObject.object.name}`);
   const managerNames = listExtractableManagers(liveObject);
   const { live, names, units = listDeployingUnits(live.live, { names, now: live.readAt }) } = liveObject;
+  const hider = createLiveObjectHider([liveObject], {}, unit);
+  const fullName = managerNames.find((name) => toSanitizedLine(name) === manager) ?? manager;
   const printedDocument =
-    manager === undefined
-      ? printLiveObjectWithOwners({ ...liveObject, units }, path)
-      : extractManifestOfManager(liveObject, managerNames.find((name) => toSanitizedLine(name) === manager) ?? manager);
+    fullName === undefined
+      ? printLiveObjectWithOwners(hideLiveObject(hider, { ...liveObject, units }), path)
+      : extractManifestOfManager(liveObject, fullName, hider);
   if (printedDocument === undefined) return { problem: `${title} is too large to show: read it with kubectl get` };
   return "problem" in printedDocument
     ? printedDocument

@@ -1,4 +1,5 @@
 /** Sends the dry run of one snapshot. Secret values are unmasked only for the request, and masked again in the answer. */
+
 import type { DryRunRequest } from "../../../shared/apply/dryRunOutcome.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
@@ -16,6 +17,7 @@ import { describeDryRunVerification } from "../../checks/printers/public.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { DryRunFacts } from "../analysis/dryRunFacts.ts";
+import { createSnapshotHider } from "../masking/openFiles.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
 import type { DryRunReport } from "../types/plannedObject.ts";
 
@@ -88,7 +90,18 @@ function judgeOutcome(snapshot: Snapshot, request: DryRunRequest, answer: DryRun
   // The comparison knows only the merge, and not the validation that follows it.
   const isExpectedRefusal = !accepted && compared.differences.length === 0 && isRefusalPredicted(snapshot, answer);
   const outcome = isExpectedRefusal ? "agrees" : compared.outcome;
-  const description = describeDryRunVerification({ ...compared, outcome });
+  const { masking, redact } = createSnapshotHider(snapshot);
+  // Admission may add a credential that neither the manifest nor the live object has.
+  const differences = compared.differences.map((difference) => {
+    if (!("serverValue" in difference)) return difference;
+    const { path, predictedValue, serverValue } = difference;
+    return {
+      ...difference,
+      predictedValue: predictedValue && masking.live.mask(predictedValue, path),
+      serverValue: serverValue && masking.live.mask(serverValue, path),
+    };
+  });
+  const description = redact(describeDryRunVerification({ ...compared, differences, outcome }));
   return { facts, report: { outcome, accepted, ...description } };
 }
 

@@ -7,6 +7,8 @@ import { YamlError } from "../../../shared/yaml/node.ts";
 import { explainWrite } from "../../checks/printers/public.ts";
 import { createDeadline } from "../../io/async/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { decideSnapshotMasking } from "../masking/openFiles.ts";
+import { hideWrite } from "../masking/predictions.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
 import type { ExplainedWrite, UserWriteRequest } from "../types/session.ts";
 import type { QueryContext } from "./context.ts";
@@ -39,5 +41,11 @@ export async function explainUserWriteRequest(
   const { live, names } = snapshot;
   const units =
     "live" in live ? await readDeployingUnits(context, object.file.target, { live, names }, () => deadline) : [];
-  return { snapshot, explanation: explainWrite(snapshot, { ...write, body }, units) };
+  const explanation = explainWrite(snapshot, { ...write, body }, units);
+  if (!context.analysis.hidesValues) return { snapshot, explanation };
+  const secrets = context.analysis.getSecrets(object.file);
+  const masking = decideSnapshotMasking(snapshot, secrets);
+  const shownLive =
+    "live" in live ? { ...live, live: { ...live.live, object: masking.live.mask(live.live.object, []) } } : live;
+  return { snapshot: { ...snapshot, live: shownLive }, explanation: hideWrite(snapshot, explanation, {}, secrets) };
 }

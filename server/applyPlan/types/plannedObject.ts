@@ -3,7 +3,7 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
-import type { Secrets } from "../../../shared/masking/hiddenValues.ts";
+import type { ObjectSecrets } from "../../../shared/masking/hiddenValues.ts";
 import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
 import type { PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
 import type {
@@ -167,12 +167,6 @@ export interface ObjectOutcome {
   readonly unnamed?: string;
   /** The input of `hidePlan`, which removes it. Set only in a batch run. */
   readonly secrets?: ObjectSecrets;
-}
-
-/** The secrets of an object's manifest, and those of its versions in the cluster. Not for output. */
-export interface ObjectSecrets extends Readonly<Record<"written" | "live", Secrets>> {
-  /** What the object's findings may quote. `stored` are the live object and that of Helm's last release. */
-  readonly versions?: { readonly written: Value; readonly stored: readonly Value[]; readonly type: SchemaType };
 }
 
 /** How much of an object, or of several, an apply changes or fails on. */

@@ -5,6 +5,7 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import type { ValueHider } from "../../../shared/masking/hiddenValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { findAtomicAncestor, isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
@@ -24,6 +25,7 @@ export function describeLineOwners(
   snapshot: Snapshot,
   manifestPath: FieldPath,
   isMultilineValue: boolean,
+  hider: ValueHider,
 ): FieldOwners | undefined {
   const { live, kind, object, names } = snapshot;
   if (live.state !== "live") return undefined;
@@ -33,7 +35,7 @@ export function describeLineOwners(
   let value: Value | undefined;
   for (const ownedField of listFieldOwners(live.live, type, path)) {
     for (const entry of ownedField.managers) entries.add(entry);
-    if (ownedField.path.length === path.length) value = ownedField.value;
+    if (ownedField.path.length === path.length) value = hider.mask(ownedField.value, path);
     else if (isMultilineValue && entries.size > 1) return undefined;
   }
   if (entries.size === 0) return undefined;

@@ -14,6 +14,7 @@ import {
 } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, mapChildren, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
+import type { ValueHider } from "../../../shared/masking/hiddenValues.ts";
 import { describeMaskedSecrets } from "../../../shared/masking/tokens.ts";
 import { renameStringDataToData } from "../../../shared/ownership/model/stringData.ts";
 import { isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
@@ -40,6 +41,7 @@ export function listExtractableManagers({ live }: LiveObjectWithSchema): readonl
 export function extractManifestOfManager(
   liveObject: LiveObjectWithSchema,
   manager: string,
+  hider: ValueHider,
 ): { readonly text: string } | { readonly problem: string } {
   const { object, managedFields } = liveObject.live.live;
   const managerEntries = managedFields.filter((entry) => entry.manager === manager && entry.subresource === "");
@@ -64,24 +66,19 @@ export function extractManifestOfManager(
     identityFields,
   );
   let hasMaskedValues = false;
-  // Replaces each masked Secret value with a map, so that the API server rejects the manifest instead of storing a
+  // Replaces each masked value with a map, so that the API server rejects the manifest instead of storing a
   // placeholder string.
   function redact(value: Value): Value {
     if (typeof value !== "string" || describeMaskedSecrets(value) === value) return mapChildren(value, redact);
     hasMaskedValues = true;
     return new Map([["REPLACE", describeMaskedSecrets(value)]]);
   }
-  const manifest = redact(
-    orderKeysForDisplay(
-      selectFields(
-        { value: object, type: getRecordedType(liveObject.live.live, liveObject.kind.type) },
-        fields,
-        applyEntry === undefined,
-      ),
-    ),
-  );
+  const type = getRecordedType(liveObject.live.live, liveObject.kind.type);
+  // Fields are selected first, since a masked key would no longer match its item.
+  const selected = selectFields({ value: object, type }, fields, applyEntry === undefined);
+  const manifest = redact(orderKeysForDisplay(hider.mask(selected, [])));
   const note = hasMaskedValues
-    ? "# Secret values are hidden. Fill in each REPLACE before you apply this, and keep the file out of Git.\n"
+    ? "# Credentials are hidden. Fill in each REPLACE before you apply this, and keep the file out of Git.\n"
     : "";
   return { text: note + printYaml(manifest, { indent: 2, indentSeq: true }) };
 }

@@ -1,5 +1,7 @@
 /** Describes an object's migration to server-side apply, as sentences and as documents for a diff. */
+
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
+import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import {
   conflictsOnlyWithMigratedEntries,
   predictMigration,
@@ -42,6 +44,7 @@ export function describeMigrationEffects(snapshot: Snapshot, migration: ServerSi
 /** The live object before and after the migration, for the diff view. */
 export function buildMigrationDiff(
   snapshot: Snapshot,
+  { masking, redact }: { readonly masking: Masking; redact(sentence: string): string },
 ): { readonly before: string; readonly after: string } | { readonly problem: string } {
   const { live } = snapshot;
   const migration = predictMigration(snapshot);
@@ -49,9 +52,15 @@ export function buildMigrationDiff(
     return { problem: "nothing to migrate, it was not applied client-side" };
   if ("problem" in migration) return migration;
   const { before, after } = composeDiff(
-    { before: live.live, after: migration.after, type: snapshot.kind.type },
     {
-      summary: describeMigrationEffects(snapshot, migration).map((text) => `The first server-side apply ${text}`),
+      before: { ...live.live, object: masking.live.mask(live.live.object, []) },
+      after: { ...migration.after, object: masking.live.mask(migration.after.object, []) },
+      type: snapshot.kind.type,
+    },
+    {
+      summary: describeMigrationEffects(snapshot, migration).map((text) =>
+        redact(`The first server-side apply ${text}`),
+      ),
       captions: [`Live (${describeLiveSource(live.source)})`, "After the migration"],
     },
   );

@@ -11,6 +11,7 @@ import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findAdmissionChange, mayDifferByAdmission } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { findValueMark, type ValueMark } from "../../../shared/ownership/prediction/valueMarks.ts";
+import { addsHiddenValue, hiddenValueRefusal } from "./hiddenWrites.ts";
 import type { Dispute, Proposal } from "./model.ts";
 
 /** Says why one of these values must not be written; undefined if all may be. */
@@ -23,12 +24,20 @@ export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValue
 }
 
 /**
- * Like `findWriteRefusal`, and also refuses to take admission's value for somebody's change.
- * `keep-mine` and `leave` copy nothing from the cluster, so they always pass.
+ * Like `findWriteRefusal`, and also refuses to take admission's value for somebody's change, or to copy a hidden
+ * value with others. `keep-mine` and `leave` copy nothing from the cluster, so they always pass.
  */
-export function findProposalRefusal(dispute: Dispute, { intent, writes = [] }: Proposal): string | undefined {
+export function findProposalRefusal(
+  dispute: Dispute,
+  { intent, writes = [], writesHiddenValue }: Proposal,
+): string | undefined {
   if (intent === "keep-mine" || intent === "leave") return undefined;
-  return findWriteRefusal(dispute.snapshot, writes) ?? findAdmissionRefusal(dispute, writes);
+  const copiesHiddenValue = !writesHiddenValue && writes.some((write) => addsHiddenValue(dispute.snapshot, write));
+  return (
+    findWriteRefusal(dispute.snapshot, writes) ??
+    (copiesHiddenValue ? hiddenValueRefusal : undefined) ??
+    findAdmissionRefusal(dispute, writes)
+  );
 }
 
 function findAdmissionRefusal(

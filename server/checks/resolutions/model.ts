@@ -57,6 +57,10 @@ export interface Proposal {
   readonly intent: Intent;
   /** The values to write into the manifest. */
   readonly writes?: readonly FieldValueWrite[];
+  /** Set if it writes one hidden value, which the user must therefore have named. */
+  readonly writesHiddenValue?: true;
+  /** The values that it would write but for their hidden parts, in whose place `writes` has the file's own. */
+  readonly withheld?: readonly FieldValueWrite[];
   /**
    * The other contested fields among the `writes`. They get their live values, as by `take-theirs`. For `leave`,
    * the other fields that are left with this one.

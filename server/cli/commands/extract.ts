@@ -1,31 +1,36 @@
 /** The `extract` command: prints a manifest of the fields that one field manager owns in a live object. */
+import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
+import { createLiveObjectHider } from "../../applyPlan/masking/public.ts";
 import { extractManifestOfManager } from "../../checks/printers/public.ts";
 import { type CliCommand, UsageError } from "../flags/flags.ts";
+import { maskingFlags } from "../flags/maskingFlags.ts";
 import { exitCodes } from "../model.ts";
 import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../objects/liveObjects.ts";
 import { printLine } from "../terminal/printable.ts";
 
-export const extractCommand: CliCommand<LiveObjectOptions & { readonly manager: string }> = {
+export const extractCommand: CliCommand<LiveObjectOptions & MaskingOptions & { readonly manager: string }> = {
   name: "extract",
   summary: "Print a manifest of the fields that one manager owns",
   usage: "(TYPE/NAME… | TYPE [NAME… | -l SELECTOR] | -f FILE) --field-manager NAME [flags]",
   completion: "objects",
   examples: { "Recover what a pipeline applied": "deployment/web -n shop --field-manager team-cd" },
   notes:
-    "Exit codes: 0 done, 1 nothing could be extracted from an object, 2 bad usage or input, 3 no answer or no permission.",
+    "A hidden value reads REPLACE. Exit codes: 0 done, 1 nothing could be extracted from an object, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     { name: "field-manager", value: "NAME", description: "the manager whose fields are printed" },
     ...liveObjectFlags.flags,
+    ...maskingFlags.flags,
   ],
   read(parsedFlags) {
     const manager = parsedFlags.getString("field-manager");
     if (manager === undefined) throw new UsageError("give --field-manager NAME; the blame command lists the names");
-    return { ...liveObjectFlags.read(parsedFlags), manager };
+    return { ...liveObjectFlags.read(parsedFlags), ...maskingFlags.read(parsedFlags), manager };
   },
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);
+    const hider = createLiveObjectHider(objects, options);
     const manifestTexts = objects.flatMap((liveObject) => {
-      const manifest = extractManifestOfManager(liveObject, options.manager);
+      const manifest = extractManifestOfManager(liveObject, options.manager, hider);
       if ("text" in manifest) return manifest.text;
       printLine(environment.stderr, `error: ${liveObject.object.kind} ${liveObject.object.name}: ${manifest.problem}`);
       return [];

@@ -2,6 +2,7 @@
  * The `save` command: saves the live objects and schemas that the inputs need, so that they can be checked later
  * without cluster access.
  */
+
 import { statSync } from "node:fs";
 import path from "node:path";
 import { formatCount } from "../../../shared/util/text.ts";
@@ -11,9 +12,11 @@ import { chooseExitCode, failWith } from "../exitCode.ts";
 import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
+import { maskingFlags } from "../flags/maskingFlags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { printSavedCluster } from "../saved/format.ts";
+import { hideSavedCluster } from "../saved/hide.ts";
 import { createClusterResponseRecorder } from "../saved/record.ts";
 import { printLine } from "../terminal/printable.ts";
 
@@ -21,7 +24,7 @@ interface SaveOptions extends CheckOptions {
   readonly file: string | undefined;
 }
 
-const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags);
+const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags, maskingFlags);
 
 export const saveCommand: CliCommand<SaveOptions> = {
   name: "save",
@@ -29,7 +32,7 @@ export const saveCommand: CliCommand<SaveOptions> = {
   usage: "(-f PATH | -k FOLDER | --helm CHART) [--to FILE] [flags]",
   examples: { "Save what an overlay needs, then check it with --live live.json": "-k overlays/prod --to live.json" },
   notes:
-    "Secret values are masked. Exit codes: 0 saved, 2 bad usage or input, 3 no answer or no permission, 74 the file could not be written.",
+    "Hidden values are masked, and are not checked with --live. Exit codes: 0 saved, 2 bad usage or input, 3 no answer or no permission, 74 the file could not be written.",
   flags: [
     ...sharedFlags.flags.filter(({ name }) => name !== "live"),
     { name: "to", value: "FILE", description: "the file to write (default: stdout)" },
@@ -73,9 +76,10 @@ async function runSave(options: SaveOptions, environment: CliEnvironment): Promi
     isInputFile(path.resolve(environment.cwd, options.file), planRun)
   )
     return fail(`${options.file} is one of the inputs. Give --to another file`, exitCodes.usage);
+  const text = printSavedCluster(hideSavedCluster(saved, planRun?.plans ?? [], options));
   try {
-    if (options.file === undefined) environment.stdout(printSavedCluster(saved));
-    else await writeWholeFile(path.resolve(environment.cwd, options.file), printSavedCluster(saved), 0o600);
+    if (options.file === undefined) environment.stdout(text);
+    else await writeWholeFile(path.resolve(environment.cwd, options.file), text, 0o600);
   } catch (error) {
     return fail(`cannot write ${options.file} (${getErrorCode(error)})`, exitCodes.unwritten);
   }

@@ -4,46 +4,21 @@ import fs from "node:fs";
 import path from "node:path";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
-import type { TextEdit } from "../../../shared/manifest/model.ts";
-import { createDiffLineRedactor } from "../../../shared/masking/rewriteDiffs.ts";
-import type { Approved, FileEdits, ObjectFinding, PlanFinding } from "../../applyPlan/types/public.ts";
+import type { Approved, FileEdits } from "../../applyPlan/types/public.ts";
 import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../../io/files/public.ts";
 import { type StagedFile, stageFile } from "../../io/files/writeAtomically.ts";
 import { withSignalsCaught } from "../../io/process/exitHandlers.ts";
 import { type DiffSide, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
 
-/**
- * Formats a rewrite as a unified diff, with the same redaction as code frames. `findings` are the findings in that
- * file. A changed line is also shown if its value is part of one of the `publicTexts`.
- */
-export function printFileRewrite(
-  fileEdits: FileEdits,
-  name: string,
-  findings: readonly ObjectFinding<PlanFinding>[],
-  useColor: boolean,
-  publicTexts: readonly string[] = [],
-): string {
-  const { path: file, text, edits } = fileEdits;
-  const shown = redactEditedFile(fileEdits);
-  const toDiffSide = (
-    sideText: string,
-    [content, otherContent]: readonly [string, string],
-    sideFindings: readonly ObjectFinding<PlanFinding>[],
-  ): DiffSide => {
-    const lines = content.split(/\r?\n/);
-    const redactLine = createDiffLineRedactor(
-      { file, content, otherContent, isEdited: sideText !== text },
-      sideFindings,
-      publicTexts,
-    );
-    return { name, text: sideText, show: (line) => redactLine(line, lines[line] ?? "") };
+/** Formats a rewrite as a unified diff, with dots for what the plan hides. */
+export function printFileRewrite(fileEdits: FileEdits, name: string, useColor: boolean): string {
+  const { text, edits } = fileEdits;
+  const { before, after } = redactEditedFile(fileEdits);
+  const toDiffSide = (sideText: string, shownText: string): DiffSide => {
+    const lines = shownText.split(/\r?\n/);
+    return { name, text: sideText, show: (line) => lines[line] ?? "" };
   };
-  const shiftedFindings = findings.flatMap((finding) => shiftFindingByEdits(finding, edits));
-  return printUnifiedDiff(
-    toDiffSide(text, [shown.before, shown.after], findings),
-    toDiffSide(applyEdits(text, edits), [shown.after, shown.before], shiftedFindings),
-    useColor,
-  );
+  return printUnifiedDiff(toDiffSide(text, before), toDiffSide(applyEdits(text, edits), after), useColor);
 }
 
 /** A file before and after its edits, with a dot for each character that a plan hides. */
@@ -56,20 +31,6 @@ export function redactEditedFile({
     before: text,
     after: applyEdits(text, edits),
   });
-}
-
-/** Moves a finding to its position after the edits. Returns an empty list if an edit replaces that position. */
-function shiftFindingByEdits(
-  finding: ObjectFinding<PlanFinding>,
-  edits: readonly TextEdit[],
-): readonly ObjectFinding<PlanFinding>[] {
-  const precedingEdits = edits.filter(({ range }) => range.start <= finding.range.start);
-  if (precedingEdits.some(({ range }) => range.end > finding.range.start)) return [];
-  const start = precedingEdits.reduce(
-    (offset, { range, newText }) => offset + newText.length - (range.end - range.start),
-    finding.range.start,
-  );
-  return [{ ...finding, range: { start, end: start } }];
 }
 
 /** Why a file was not written. `problem` ends the sentence "cannot write FILE: ". */

@@ -10,6 +10,7 @@
 
 import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
+import { createSnapshotHider, noSecrets } from "../../applyPlan/masking/public.ts";
 import { formatNotChecked } from "../../applyPlan/plan/public.ts";
 import { type QueryContext, readDeployingUnits } from "../../applyPlan/queries/public.ts";
 import type { LocatedHover } from "../../applyPlan/types/public.ts";
@@ -86,7 +87,9 @@ export function withKubectlEdits(session: Session, context: QueryContext): Sessi
       ),
       nameSourceLine: (field) => filesByUri.get(uri)?.findSourceLine(opened, field),
     });
-    return { ...object, explanation };
+    const { redact } = createSnapshotHider(state.snapshot, context.analysis.getSecrets(opened.file));
+    const findings = explanation.findings.map((finding) => redact(finding, [finding.path]));
+    return { ...object, explanation: { ...explanation, findings } };
   }
 
   const explainAll = async (uri: string): Promise<readonly ExplainedObject[]> =>
@@ -190,7 +193,7 @@ export function withKubectlEdits(session: Session, context: QueryContext): Sessi
         if ("obstacle" in state) return [];
         const objectRange = shiftRange(written.range, start);
         const shown = { start: Math.max(range.start, objectRange.start), end: Math.min(range.end, objectRange.end) };
-        return listOwnersInText(text, shown, [state.snapshot], (offset) => offset - start);
+        return listOwnersInText(text, shown, [state.snapshot], noSecrets, (offset) => offset - start);
       });
     },
   };

@@ -6,6 +6,7 @@ import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } 
 import { predictMigration } from "../../../shared/ownership/consequences/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
+import { createSnapshotHider } from "../../applyPlan/masking/public.ts";
 import { listSentObjects } from "../../applyPlan/plan/public.ts";
 import { explainNoLiveObject } from "../../applyPlan/queries/public.ts";
 import type { InputFileText } from "../../applyPlan/types/public.ts";
@@ -103,7 +104,7 @@ function toMigrationDiffs(file: string, snapshot: Snapshot): readonly MigrationD
   const migration = predictMigration(snapshot);
   if (migration === undefined || "problem" in migration) return [];
   if (migration.removedFields.length + migration.changedPaths.length + migration.conflicts.length === 0) return [];
-  const documents = buildMigrationDiff(snapshot);
+  const documents = buildMigrationDiff(snapshot, createSnapshotHider(snapshot));
   return "problem" in documents
     ? []
     : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];

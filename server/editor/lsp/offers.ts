@@ -43,7 +43,8 @@ export function listChoiceCommands(
 
 export function toCompareCommand(uri: string, finding: ContestedFinding): Command {
   const params: FieldParams = { uri, ...toFocus(finding) };
-  return { title: "Compare", tooltip: "Show theirs beside mine", command: compareFieldCommand, arguments: [params] };
+  const title = finding.isHiddenByName ? "Show hidden value" : "Compare";
+  return { title, tooltip: "Show theirs beside mine", command: compareFieldCommand, arguments: [params] };
 }
 
 /** Several fields of one line share one command, which opens the review. */

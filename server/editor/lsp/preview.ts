@@ -1,4 +1,5 @@
 import { type PreviewApplyParams, previewApplyRequest } from "../../../shared/protocol/preview.ts";
+import { hidePlan } from "../../applyPlan/masking/public.ts";
 import { getViewObjectId } from "../../applyPlan/plan/public.ts";
 import type { Plan } from "../../applyPlan/types/public.ts";
 import type { Session } from "../session/model.ts";
@@ -27,6 +28,10 @@ export function handlePreviews(context: LspHandlerContext): void {
     const { uri, position } = request;
     const objectKey = position && (await session.objectKeyAt(uri, documents.get(uri)?.offsetAt(position) ?? 0));
     const params = objectKey === undefined ? request : { ...request, object: getViewObjectId(objectKey) };
-    return buildPreview(await planPreview(session, params), params, contestedFields.getOffers);
+    return buildPreview(
+      (await planPreview(session, params)).map((plan) => hidePlan(plan)),
+      params,
+      contestedFields.getOffers,
+    );
   });
 }

@@ -18,6 +18,7 @@ import {
   unitProblemsRequest,
 } from "../../../shared/protocol/units.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
+import { hidePlan } from "../../applyPlan/masking/public.ts";
 import {
   foldProblems,
   formatActionCounts,
@@ -65,7 +66,10 @@ export function handleUnitViews(context: LspHandlerContext): void {
       selectObjectIds: () => [target.object ?? ""],
       details: { locations: true },
     });
-    return selectPreviewObjects(plans, target)[0];
+    return selectPreviewObjects(
+      plans.map((plan) => hidePlan(plan)),
+      target,
+    )[0];
   }
 
   function listResults(session: Session, { tabs, previewed }: OpenFilesParams): Promise<readonly UnitWithPlans[]> {
@@ -139,13 +143,17 @@ export function handleUnitViews(context: LspHandlerContext): void {
     treeNodeLiveObjectRequest,
     requestFailed,
     async (session, { path: pathData = [], manager, ...target }) => {
-      const planned = (await planObject(session, target))?.planned;
+      const { plan, planned } = (await planObject(session, target)) ?? {};
       if (planned?.states?.before === undefined) return { problem: "The live object is not available" };
       const { snapshot, states, object } = planned;
       const path = deserializePath(pathData) ?? [];
       const title = toSanitizedLine(`${object.kind} ${object.name}`);
       if (snapshot !== undefined && "live" in snapshot.live)
-        return buildLiveObjectResponse({ ...snapshot, live: snapshot.live }, getViewObjectId(object), path, manager);
+        return buildLiveObjectResponse(
+          { ...snapshot, live: snapshot.live },
+          { id: getViewObjectId(object), path, manager },
+          plan?.masking,
+        );
       // An object that the unit deletes has no manifest and so no snapshot: print its live state without owner
       // comments.
       const printedLive = printBeforeAndAfter(states)?.before;

@@ -7,6 +7,7 @@ import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { getHunkPathInFile } from "../../../shared/ownership/wording/buildFieldDiff.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { listObjectsOfFile } from "../../applyPlan/analysis/public.ts";
+import { createSnapshotHider, hideDiff } from "../../applyPlan/masking/public.ts";
 import type { LocatedObject, OpenFile } from "../../applyPlan/openFiles/public.ts";
 import { type QueryContext, rankScopes } from "../../applyPlan/queries/public.ts";
 import type { FileFinding } from "../../applyPlan/types/public.ts";
@@ -31,7 +32,7 @@ interface ShownDispute {
 
 export function findConflictDiff(context: QueryContext, file: OpenFile, finding: FileFinding): FieldDiff | undefined {
   const shown = findShownDispute(context, file, finding);
-  return shown && buildDisputeDiff(shown.dispute, 3);
+  return shown && buildShownDiff(context, shown, 3);
 }
 
 /** Lists what the cluster has instead, for each line of the file that one of the findings contests. */
@@ -45,7 +46,7 @@ export function listLiveValues(
     const shown = findShownDispute(context, file, finding);
     if (shown === undefined) return [];
     const hunks = listDisputeHunks(shown.dispute);
-    return buildDisputeDiff(shown.dispute, maxLinesPerField).lines.flatMap((line) => {
+    return buildShownDiff(context, shown, maxLinesPerField).lines.flatMap((line) => {
       const hunk = hunks[line.hunkIndex];
       if (hunk === undefined || line.side !== "theirs") return [];
       const { offset, isExact } = locateLine(file, finding, shown, hunk, line);
@@ -59,6 +60,12 @@ export function listLiveValues(
     const text = texts.slice(0, 2).join(" · ") + (texts.length > 2 ? " · …" : "");
     return { offset, text, findings: lines.map(({ finding }) => finding) };
   });
+}
+
+function buildShownDiff({ analysis }: QueryContext, { dispute, located }: ShownDispute, maxLines: number): FieldDiff {
+  const { masking, quotes } = createSnapshotHider(dispute.snapshot, analysis.getSecrets(located.file));
+  const texts = quotes.listFieldTexts([dispute.field, ...dispute.leftovers].map(({ path }) => path));
+  return hideDiff(buildDisputeDiff(dispute, maxLines), texts, masking.written.search);
 }
 
 /** Undefined if the finding comes from the plan of a unit that the file's own session has not built. */

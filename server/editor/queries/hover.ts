@@ -14,6 +14,7 @@ import {
 } from "../../applyPlan/builds/public.ts";
 import { approveUnrendered } from "../../applyPlan/edits/public.ts";
 import { toSavedAnswer, usesEmbeddedManagedFields } from "../../applyPlan/liveState/public.ts";
+import { decideSnapshotMasking } from "../../applyPlan/masking/public.ts";
 import {
   hasUnparsedRanges,
   isComparedWithLive,
@@ -200,7 +201,7 @@ function buildObjectHover(
   { analysis, sources }: QueryContext,
   object: LocatedObject,
   offset: number,
-  request: Omit<HoverRequest, "now" | "readAt">,
+  request: Omit<HoverRequest, "now" | "readAt" | "masking">,
   problem?: string,
 ): TracedHover | undefined {
   const { file, yamlDocument, objectIndex, summary } = object;
@@ -216,7 +217,12 @@ function buildObjectHover(
       hasUnparsedRanges(yamlDocument) ? withoutPrediction(snapshot) : snapshot,
       documentOffset,
       objectFindings.map(({ finding }) => finding),
-      { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key), ...request },
+      {
+        now: sources.clock(),
+        readAt: sources.live.readAt(file.target, summary.key),
+        masking: decideSnapshotMasking(snapshot, analysis.getSecrets(file)),
+        ...request,
+      },
     );
     const locatedHover = locateHover(yamlDocument, hover);
     const [firstFinding] = hover?.findings ?? [];

@@ -4,10 +4,12 @@ import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
+import type { UnitSecrets } from "../../../shared/masking/hiddenValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../../applyPlan/analysis/public.ts";
 import { listBuilds, type UnitBuild } from "../../applyPlan/builds/public.ts";
+import { decideSnapshotMasking } from "../../applyPlan/masking/public.ts";
 import { mapOffsetToLastParse, type OpenFile, type YamlDocument } from "../../applyPlan/openFiles/public.ts";
 import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import { describeLineOwners } from "../../checks/hovers/public.ts";
@@ -40,8 +42,12 @@ function findManifestFieldOwners(
   const start = Math.max(range.start, yamlDocument.start);
   const end = Math.min(range.end, yamlDocument.start + yamlDocument.text.length);
   if (start >= end) return [];
-  return listOwnersInText(file.text, { start, end }, analysis.getSnapshots(file, yamlDocument), (offset) =>
-    mapOffsetToLastParse(yamlDocument.lastValidParse, offset - yamlDocument.start),
+  return listOwnersInText(
+    file.text,
+    { start, end },
+    analysis.getSnapshots(file, yamlDocument),
+    analysis.getSecrets(file),
+    (offset) => mapOffsetToLastParse(yamlDocument.lastValidParse, offset - yamlDocument.start),
   );
 }
 
@@ -50,6 +56,7 @@ export function listOwnersInText(
   text: string,
   { start, end }: Range,
   snapshots: readonly (Snapshot | undefined)[],
+  secrets: UnitSecrets,
   toDocumentOffset: (offset: number) => number,
 ): readonly LocatedFieldOwners[] {
   return [...text.slice(start, end).matchAll(/.+/g)].flatMap(({ 0: line, index }) => {
@@ -70,6 +77,7 @@ export function listOwnersInText(
       snapshot,
       location.path,
       location.value.end > documentOffset - column + line.length,
+      decideSnapshotMasking(snapshot, secrets).live,
     );
     return owners === undefined
       ? []
@@ -102,6 +110,7 @@ function findRenderedFieldOwners(
         snapshot,
         path,
         location.value.end > lineEnd || !/[\]}]/.test(file.text.slice(offset, lineEnd)),
+        decideSnapshotMasking(snapshot, analysis.getSecrets(build.file)).live,
       );
       return owners === undefined ? [] : [{ ...owners, offset }];
     }),

@@ -62,6 +62,7 @@ export function openSession(options: EditorOptions): Session {
     readKubectlDefaults: createKubercReader(() => ({ env, roots: files.getWorkspaceScope().repositoryRoots })),
     renderings: catalog,
     readsReleasesOfObjects: true,
+    hidesValues: true,
     openService: (serviceOptions) => openOwnershipService(toWorkspaceOptions(serviceOptions, blockingResolver)),
   });
   const getOptions = (): WorkspaceOptions => toWorkspaceOptions(fileSession.getServiceOptions(), backgroundResolver);

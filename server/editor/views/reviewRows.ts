@@ -62,7 +62,10 @@ function toChangeRow(lead: ReviewedDispute, partners: readonly ReviewedDispute[]
     writer,
     writtenAt,
     diff,
-    isComparable: diff.omittedCount > 0 || hunks.some(({ kind }) => kind !== "value"),
+    isComparable:
+      diff.omittedCount > 0 ||
+      members.some((member) => member.finding.isHiddenByName) ||
+      hunks.some(({ kind }) => kind !== "value"),
     choices,
     chosen: dispute.chosen,
     warnings: [...new Set(members.flatMap(listWarnings))],

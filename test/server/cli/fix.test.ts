@@ -7,7 +7,7 @@ import { applyPatch } from "diff";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { approveUnrendered, joinChanges } from "../../../server/applyPlan/edits/judge/approve.ts";
 import type { FileEdits } from "../../../server/applyPlan/types/change.ts";
-import { printFileRewrite, writeRewrites } from "../../../server/cli/fix/rewrites.ts";
+import { writeRewrites } from "../../../server/cli/fix/rewrites.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -221,55 +221,4 @@ test("a unit that overlaps another in one file is written in none", () => {
   const first = { files: approved([edit("a.yaml", "1")]) };
   const second = { files: approved([edit("b.yaml", "2"), edit("a.yaml", "2")]) };
   expect(joinChanges([first, second])).toEqual({ ...first, postponed: [second] });
-});
-
-test.each([
-  ['tag: "1.10" # planted\n', '+tag: "1.20" # •••'],
-  ['image: {tag: "1.10", key: planted, user: web}\n', '+image: {tag: "1.20", key: •••, user: •••}'],
-  ['tags: ["1.10", "planted, tag: x"]\n', '+tags: ["1.20", •••]'],
-])("the diff of the values %j shows the written value and no other", (text, expectedLine) => {
-  const start = text.indexOf("1.10");
-  const edits = [{ range: { start, end: start + 4 }, newText: "1.20" }];
-  const diff = printFileRewrite({ path: "prod.yaml", text, edits }, "prod.yaml", [], false, ["web:1.10", "web:1.20"]);
-  expect(diff.split("\n")).toContain(expectedLine);
-  expect(diff).not.toContain("planted");
-});
-
-/** The diff of appending a line to the text. */
-function printAppendDiff(text: string): string {
-  const edits = [{ range: { start: text.length, end: text.length }, newText: "added: true\n" }];
-  return printFileRewrite({ path: "prod.yaml", text, edits }, "prod.yaml", [], false);
-}
-
-const application = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: shop}\nspec:\n";
-
-test.each([
-  ["db:\n  tls: false\n  password: planted # planted\n", ["db:", "  tls: false", "  password: ••• # •••"]],
-  ["db:\r\n  password: planted\r\n", ["db:", "  password: •••"]],
-  ["conf: | # planted\n  planted: true\n  # planted\n", ["conf: •••", "  •••", "  •••"]],
-  ['conf: "a\n  planted: true"\n', ["conf: •••", "  •••"]],
-  ["a: {planted}\nb: [planted, {c: 1234}]\n", ["a: {•••}", "b: [•••, {c: •••}]"]],
-  ["a: &planted planted\nb: *planted\n", ["a: •••", "b: •••"]],
-  ["planted: [\nplanted: true\n", ["•••", "•••"]],
-  ["destination: planted\nspec:\n  project: planted\n", ["destination: •••", "spec:", "  project: •••"]],
-  [
-    `${application}  source:\n    helm: {valuesObject: {path: planted}}\n  syncPolicy: {syncOptions: [Prune=false]}\n`,
-    ["    helm: {valuesObject: {path: •••}}", "  syncPolicy: {syncOptions: [Prune=false]}"],
-  ],
-  [
-    `${application}  project: &p planted\n  destination: {server: "https://a.test?planted"}\n  source: {helm: {values: *p}}\n`,
-    ["  project: •••", "  destination: {server: •••}", "  source: {helm: {values: •••}}"],
-  ],
-])("the diff shows the structure of %j, and none of its values", (text, contextLines) => {
-  const diff = printAppendDiff(text);
-  expect(diff).toContain(`${contextLines.map((line) => ` ${line}\n`).join("")}+added: true\n`);
-  expect(diff).not.toContain("planted");
-});
-
-test("the diff hides a Secret's removed value, even if it is part of a public text", () => {
-  const kept = "apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData:\n  user: app\n";
-  const text = `${kept}  password: planted\n`;
-  const edits = [{ range: { start: kept.length, end: text.length }, newText: "" }];
-  const diff = printFileRewrite({ path: "db.yaml", text, edits }, "db.yaml", [], false, ["planted:1"]);
-  expect(diff).toMatch(/^- {2}password: •+$/m);
 });

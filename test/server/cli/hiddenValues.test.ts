@@ -2,7 +2,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { printFileRewrite } from "../../../server/cli/fix/rewrites.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { printLive, setUp } from "../../support/resolve.ts";
@@ -239,38 +238,5 @@ describe("taking a hidden value", () => {
     const { steps } = await open().runJson("resolve --choose token=take-theirs");
     expect(steps).toMatchObject([{ kind: "edit", hasHiddenValues: true }]);
     expect(JSON.stringify(steps)).not.toMatch(/planted|4711/);
-  });
-});
-
-describe("the diff to approve", () => {
-  function printInsertion(file: string, start: string, added: string, end = ""): string {
-    const edits = [{ range: { start: start.length, end: start.length }, newText: added }];
-    return printFileRewrite({ path: file, text: start + end, edits }, file, [], false);
-  }
-
-  test("shows amounts", () => {
-    const diff = printInsertion("prod.yaml", "replicas: 3\nmemory: 512Mi\npin: 4711\n", "added: true\n");
-    expect(diff).toContain(" replicas: 3\n memory: 512Mi\n pin: •••\n");
-  });
-
-  test("shows our patch in a HelmRelease, and not the values beside it", () => {
-    const release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nspec:\n  values: {word: planted}\n";
-    const patch = `  postRenderers:
-  - kustomize:
-      patches:
-      - target: {kind: Deployment, name: web}
-        patch: |
-          - op: remove
-            path: /spec/replicas
-`;
-    const diff = printInsertion("release.yaml", release, patch);
-    expect(diff).toContain(patch.replace(/^(?=.)/gm, "+"));
-    expect(diff).not.toContain("planted");
-  });
-
-  test("shows our lines in the template of a Secret, and not the others", () => {
-    const diff = printInsertion("chart/templates/a.yaml", "kind: Secret\n", "{{- if .Values.a }}\n", "data: planted\n");
-    expect(diff).toContain("+{{- if .Values.a }}\n");
-    expect(diff).not.toContain("planted");
   });
 });

@@ -1,7 +1,6 @@
 /** Finds the dispute that a lens, a hover or a quick fix of an open file is about. */
 
 import type { ReviewFocus } from "../../../../shared/protocol/review.ts";
-import type { Dispute } from "../../../checks/resolutions/public.ts";
 import { fetchPendingLiveObjects } from "../../edits/liveReads.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { listScopeObjects } from "../../edits/scopePlan.ts";
@@ -31,14 +30,14 @@ export async function findDisputeInApply(
   context: QueryContext,
   file: OpenFile,
   focus: ReviewFocus,
-): Promise<Dispute | undefined> {
+): Promise<UnitDispute | undefined> {
   for (const scope of rankScopes(context, file, focus)) {
-    const dispute = await withWholeApply(scope, async (whole) => findInScope(whole, focus)?.target.dispute);
-    if (dispute !== undefined) return dispute;
+    const target = await withWholeApply(scope, async (whole) => findInScope(whole, focus)?.target);
+    if (target !== undefined) return target;
     for (const sibling of (await checkSiblings(scope)).failing) {
       await fetchPendingLiveObjects(context, sibling.file);
       const found = findInScope(sibling, focus);
-      if (found !== undefined) return found.target.dispute;
+      if (found !== undefined) return found.target;
     }
   }
   return undefined;

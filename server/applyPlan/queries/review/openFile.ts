@@ -174,6 +174,7 @@ function toOpenFileRemoval(scope: FixScope, version: number, removal: UnitRemova
     }),
     unit: getUnitId(scope),
     unitName: build?.name,
+    secrets: context.analysis.getSecrets(build?.file ?? file),
     isHelmRelease: build?.release !== undefined,
     sourceUris: [
       file.uri,

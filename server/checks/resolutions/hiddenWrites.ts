@@ -1,0 +1,81 @@
+/**
+ * Keeps the cluster's hidden values out of the user's files. In a list or a text, the file's own item or line stays in
+ * the place of each, whatever marker it has, and the rest is taken.
+ *
+ * Invariant: only a proposal for one single value writes a hidden one, and `reasonToAsk.ts` lets no command choose it
+ * for a field that the user has not named.
+ */
+
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { isCollection, isMap, listScalarTexts, type Value } from "../../../shared/fieldpath/value.ts";
+import { isMultiLineText } from "../../../shared/hunks/lines.ts";
+import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import { decideMasking } from "../../../shared/masking/hiddenValues.ts";
+import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
+import { replaceMaskedParts } from "../../../shared/masking/maskedParts.ts";
+import { isPlainText } from "../../../shared/masking/settingValues.ts";
+import { containsMaskToken } from "../../../shared/masking/tokens.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { memoize } from "../../../shared/util/collections.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import type { Dispute, Proposal } from "./model.ts";
+import { collectObjectSecrets } from "./objectSecrets.ts";
+
+/** A proposal that has nothing left to write stays as it is, and `editGate.ts` refuses it. */
+export function withoutHiddenValues(snapshot: Snapshot, proposal: Proposal): Proposal {
+  const { writes = [] } = proposal;
+  const withheld = writes.filter((write) => addsHiddenValue(snapshot, write));
+  if (withheld.length === 0) return proposal;
+  if (writes.length === 1 && writes.every(({ value }) => isOneValue(value)))
+    return { ...proposal, writesHiddenValue: true };
+  const remaining = writes.flatMap((write) => {
+    if (!withheld.includes(write)) return write;
+    const own = valueAtPath(snapshot.object.value, write.path, snapshot.kind.type);
+    const value = replaceMaskedParts(maskNewSecrets(snapshot, write), own, (_, ownPart) => ownPart);
+    return value === undefined || equalValues(value, own ?? []) ? [] : { ...write, value };
+  });
+  return remaining.length === 0 ? proposal : { ...proposal, writes: remaining, withheld };
+}
+
+export const hiddenValueWarning = "writes a hidden value into a file, in plain text";
+
+/** What a proposal with `withheld` values leaves to the apply, phrased to end a sentence. */
+export function describeWithheldValues({ kind }: Dispute, { options = [] }: Proposal): string {
+  if (kind === "extra") return "leaves out their hidden value, which stays only in the cluster";
+  const outcome = kind === "conflict" && options.length === 0 ? "still conflicts" : "overwrites it";
+  return `leaves out their hidden value, so the apply ${outcome} unless your pipeline fills in the same`;
+}
+
+/** Whether a write brings a hidden value into a manifest that lacks it. The gate has other words for a masked value. */
+export function addsHiddenValue(snapshot: Snapshot, write: FieldValueWrite): boolean {
+  return !containsMaskToken(write.value) && maskNewSecrets(snapshot, write) !== write.value;
+}
+
+/** A scalar of one line, or a variable with such a value. */
+function isOneValue(value: Value): boolean {
+  if (!isMap(value)) return !isCollection(value) && !isMultiLineText(value);
+  return value.size === 2 && value.has("name") && isOneValue(value.get("value") ?? []);
+}
+
+function maskNewSecrets(snapshot: Snapshot, { path, value }: FieldValueWrite): Value {
+  const { search, isInManifest } = readSecrets(snapshot);
+  return maskLikelySecrets(value, path, hashWithProcessKey, (text, likely) => [
+    ...likely.filter(({ word }) => !isInManifest(word)),
+    ...search(text).filter(({ start, end }) => !isInManifest(text.slice(start, end))),
+  ]);
+}
+
+const readSecrets = memoize((snapshot: Snapshot) => {
+  const secrets = collectObjectSecrets(snapshot, false);
+  const ownSecrets = new Set(secrets.written.map(({ text }) => text));
+  let manifestText: string | undefined;
+  return {
+    search: decideMasking(secrets, hashWithProcessKey, { publicTexts: new Set(secrets.liveNames) }).live.search,
+    isInManifest(text: string): boolean {
+      manifestText ??= listScalarTexts(snapshot.object.value).join("\n");
+      // A plain word may be in the manifest by chance.
+      return manifestText.includes(text) && (!isPlainText(text) || ownSecrets.has(text));
+    },
+  };
+});
