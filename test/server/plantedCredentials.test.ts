@@ -109,13 +109,13 @@ describe("the command line", () => {
     ],
     fix: [`${saved} --keep-live --write`, `${saved} --unowned --write`, `${saved} --write`],
     blame: ["-f app.yaml --live live", "-f live/all.json"],
-    audit: ["-f live/all.json"],
     explain: [saved],
     migrate: [`${saved} --retire kubectl-edit`],
     "explain-write": [`configmap/config -n shop --live live -p {"data":{"apiKey":"${plant(mine, 1)}"}}`],
     extract: ["-f app.yaml --live live --field-manager kubectl-edit", "-f live/all.json --field-manager ci"],
     save: [apply, `${apply} --to saved.json`],
-    // The editor's requests are searched below, and a completion script has no values.
+    // An audit lists only metadata, the editor's requests are searched below, and a completion script has no values.
+    audit: [],
     lsp: [],
     completion: [],
   };

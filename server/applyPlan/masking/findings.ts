@@ -27,6 +27,10 @@ export function hideHunks(masking: Masking, hunks: readonly Hunk[], texts: Field
   const searches = { written: createTextSearch(texts.written), live: createTextSearch(texts.live) };
   return hunks.map(({ file, live, ...hunk }) => ({
     ...hunk,
+    // An item is the file's, unless only the cluster has it.
+    items: hunk.items.map((item) =>
+      item === live ? masking.live.mask(item, [], searches.live) : masking.written.mask(item, [], searches.written),
+    ),
     // A hunk is a part of its field, and may lack the name that made it secret.
     file: file === undefined ? undefined : masking.written.mask(file, hunk.path, searches.written),
     live: live === undefined ? undefined : masking.live.mask(live, hunk.path, searches.live),

@@ -116,7 +116,7 @@ export function createSentenceRedactor(
 /** The keys whose values are names, are never printed, or are hidden as values and not as sentences. */
 const keysWithoutSentences: ReadonlySet<string> = new Set([
   ...["object", "unit", "file", "path", "fields", "range", "managers", "manager", "chart", "release"],
-  ...["snapshot", "secrets", "effect", "patch", "fingerprint", "identity", "causeTexts", "specs", "comparison"],
+  ...["snapshot", "secrets", "patch", "fingerprint", "identity", "causeTexts", "specs", "comparison"],
   ...["objects", "findings", "rows", "states", "texts", "inputChanges", "diff", "hunks", "files", "effects"],
   ...["resolutions", "recipe", "rewrites", "arguments", "edit"],
 ]);
@@ -136,7 +136,8 @@ function visit(node: unknown, redact: SentenceRedactor): unknown {
   }
   const entries: readonly (readonly [string, unknown])[] = node instanceof Map ? [...node] : Object.entries(node);
   const changes = entries.flatMap(([key, child]) => {
-    const redacted = keysWithoutSentences.has(key) ? child : visit(child, redact);
+    const redacted =
+      keysWithoutSentences.has(key) || (key === "effect" && isCommand(node)) ? child : visit(child, redact);
     return redacted === child ? [] : [[key, redacted] as const];
   });
   if (changes.length === 0) return node;

@@ -13,6 +13,7 @@ import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { decideMasking } from "../../../shared/masking/hiddenValues.ts";
 import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
 import { replaceMaskedParts } from "../../../shared/masking/maskedParts.ts";
+import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { isPlainText } from "../../../shared/masking/settingValues.ts";
 import { containsMaskToken } from "../../../shared/masking/tokens.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -24,19 +25,35 @@ import { collectObjectSecrets } from "./objectSecrets.ts";
 
 /** A proposal that has nothing left to write stays as it is, and `editGate.ts` refuses it. */
 export function withoutHiddenValues(snapshot: Snapshot, proposal: Proposal): Proposal {
-  const { writes = [] } = proposal;
-  const withheld = writes.filter((write) => addsHiddenValue(snapshot, write));
-  if (withheld.length === 0) return proposal;
-  if (writes.length === 1 && writes.every(({ value }) => isOneValue(value)))
+  const [write, otherWrite] = proposal.writes ?? [];
+  if (write !== undefined && otherWrite === undefined && isOneValue(write.value) && addsHiddenValue(snapshot, write))
     return { ...proposal, writesHiddenValue: true };
+  return withholdSecrets(snapshot, proposal) ?? proposal;
+}
+
+/**
+ * Leaves out the hidden values, also those that `searchUnit` finds: a snapshot does not know the secrets of the unit's
+ * other objects. Undefined if nothing is left to write.
+ */
+export function withholdSecrets(
+  snapshot: Snapshot,
+  proposal: Proposal,
+  searchUnit?: SecretSearch,
+): Proposal | undefined {
+  const { writes = [], withheld: earlier = [] } = proposal;
+  const withheld = writes.filter((write) => addsHiddenValue(snapshot, write, searchUnit));
+  if (withheld.length === 0 || proposal.writesHiddenValue) return proposal;
   const remaining = writes.flatMap((write) => {
     if (!withheld.includes(write)) return write;
     const own = valueAtPath(snapshot.object.value, write.path, snapshot.kind.type);
-    const value = replaceMaskedParts(maskNewSecrets(snapshot, write), own, (_, ownPart) => ownPart);
+    const value = replaceMaskedParts(maskNewSecrets(snapshot, write, searchUnit), own, (_, ownPart) => ownPart);
     return value === undefined || equalValues(value, own ?? []) ? [] : { ...write, value };
   });
-  return remaining.length === 0 ? proposal : { ...proposal, writes: remaining, withheld };
+  return remaining.length === 0 ? undefined : { ...proposal, writes: remaining, withheld: [...withheld, ...earlier] };
 }
+
+/** Phrased to end a sentence. */
+export const hiddenValueRefusal = "their change is in a hidden value, which may be a credential. Copy it yourself";
 
 export const hiddenValueWarning = "writes a hidden value into a file, in plain text";
 
@@ -48,8 +65,8 @@ export function describeWithheldValues({ kind }: Dispute, { options = [] }: Prop
 }
 
 /** Whether a write brings a hidden value into a manifest that lacks it. The gate has other words for a masked value. */
-export function addsHiddenValue(snapshot: Snapshot, write: FieldValueWrite): boolean {
-  return !containsMaskToken(write.value) && maskNewSecrets(snapshot, write) !== write.value;
+export function addsHiddenValue(snapshot: Snapshot, write: FieldValueWrite, searchUnit?: SecretSearch): boolean {
+  return !containsMaskToken(write.value) && maskNewSecrets(snapshot, write, searchUnit) !== write.value;
 }
 
 /** A scalar of one line, or a variable with such a value. */
@@ -58,11 +75,13 @@ function isOneValue(value: Value): boolean {
   return value.size === 2 && value.has("name") && isOneValue(value.get("value") ?? []);
 }
 
-function maskNewSecrets(snapshot: Snapshot, { path, value }: FieldValueWrite): Value {
+function maskNewSecrets(snapshot: Snapshot, { path, value }: FieldValueWrite, searchUnit?: SecretSearch): Value {
   const { search, isInManifest } = readSecrets(snapshot);
   return maskLikelySecrets(value, path, hashWithProcessKey, (text, likely) => [
     ...likely.filter(({ word }) => !isInManifest(word)),
-    ...search(text).filter(({ start, end }) => !isInManifest(text.slice(start, end))),
+    ...[...search(text), ...(searchUnit?.(text) ?? [])].filter(
+      ({ start, end }) => !isInManifest(text.slice(start, end)),
+    ),
   ]);
 }
 

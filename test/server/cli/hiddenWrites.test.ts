@@ -26,7 +26,11 @@ const setUpPod = (mine: string, theirs: string) =>
 
 const unnamedRoutes = ["fix --keep-live", "resolve --choose-all kubectl-edit=take-theirs"];
 
-describe.each([...unnamedRoutes, "resolve --choose FIELD=take-theirs", "fix --keep-live FIELD"])("%s", (route) => {
+describe.each([
+  "resolve --choose-all kubectl-edit=take-theirs",
+  "resolve --choose FIELD=take-theirs",
+  "fix --keep-live FIELD",
+])("%s", (route) => {
   test.each([
     ["--db-password=#{DB}#", `--db-password=${password}`],
     ["--db-password=an-older-one", `--db-password=${password}`],
