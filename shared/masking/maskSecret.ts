@@ -16,7 +16,7 @@
  * - `secretNames.ts` is the one judge of names. `chartSecrets.ts` adds a chart's values, and `formerSecrets.ts` what a
  *   field had before it got a secret.
  * - `quotedValues.ts` takes them out of a sentence, and `sourceValues.ts` out of a file's lines and an edit's diff.
- * - `maskedParts.ts` finds what a file has in their place, for an edit and for `savedValues.ts`.
+ * - `maskedParts.ts` finds what a file has in their place, for `newSecrets.ts` and `savedValues.ts`.
  *
  * Text cannot be masked as it enters, since edits and tools need it whole. It is redacted where it leaves:
  * - `writtenText.ts`: what a rule may quote of a manifest.

@@ -55,8 +55,8 @@ function replaceInMap(masked: ValueMap, own: Value | undefined, choose: PartChoo
 }
 
 function replaceInList(masked: ValueList, own: ValueList, choose: PartChooser, name: string): ValueList {
-  const visibleItems = new Set(masked);
-  const unpaired = new Set([...own.keys()].filter((index) => !visibleItems.has(own[index] ?? null)));
+  const [items, ownItems] = [new Set(masked), new Set(own)];
+  const unpaired = new Set([...own.keys()].filter((index) => !items.has(own[index] ?? null)));
   const keys = new Set(masked.flatMap((item) => readKey(item) ?? []));
   const result: Value[] = [];
 
@@ -70,12 +70,18 @@ function replaceInList(masked: ValueList, own: ValueList, choose: PartChooser, n
     // An item whose key is still there belongs to that one.
     if (keys.has(key ?? "") || (isMap(item) && readKey(item) !== undefined)) return 0;
     const hasVisibleText = typeof item === "string" && replaceMaskTokens(item, () => "").trim() !== "";
-    return 2 * Number(hasVisibleText && fitsMask(item, candidate)) + Number(isInPlace && candidate !== "");
+    if (candidate === "") return 0;
+    // An item that is hidden whole may stand for any, and the file must not lose its own.
+    return (hasVisibleText ? 2 * Number(fitsMask(item, candidate)) : 1) + Number(isInPlace);
   }
 
   for (const [index, item] of masked.entries()) {
+    if (ownItems.has(item) || !containsMaskToken(item)) {
+      result.push(item);
+      continue;
+    }
     let best = { index: -1, fit: 0 };
-    for (const ownIndex of containsMaskToken(item) ? unpaired : []) {
+    for (const ownIndex of unpaired) {
       const fit = rateFit(item, index, ownIndex);
       if (fit > best.fit) best = { index: ownIndex, fit };
     }

@@ -134,9 +134,9 @@ const argumentsByCommand: Readonly<Record<string, readonly string[]>> = {
   explain: [plain],
   migrate: [`${overlay} --field-manager ci`, `${overlay} --field-manager ci --server-side --retire kubectl`],
   "explain-write": [`configmap/plain -n planted -p ${patch}`],
-  save: [`${plain} --to live.json`],
-  // These print no report. A manifest of `extract` is to be applied, so it has the stored values.
-  extract: [],
+  save: [plain],
+  extract: [`deployment/overlay configmap/overlay -n planted --field-manager kubectl-edit`],
+  // These print no report.
   lsp: [],
   completion: [],
 };
@@ -198,11 +198,13 @@ export function testPlantedPasswords(openShell: ShellOpener): void {
       expect(output).toMatch(/^\+.*postgres:\/\/app:\(hidden, \d+ bytes, changed\)@db:5432\/shop/m);
     });
 
-    test("a choice that writes one says so, and writes the value itself", async () => {
-      expect(await run(`resolve ${plain} --choose-all kubectl-edit=take-theirs --write`)).toContain(
-        "writes a hidden value",
-      );
-      expect(readFileSync(path.join(shell.cwd, "plain/app.yaml"), "utf8")).toContain(`value: ${edited.variable}\n`);
+    test("only a choice for that one value writes it, and says so", async () => {
+      const read = (): string => readFileSync(path.join(shell.cwd, "plain/app.yaml"), "utf8");
+      await run(`resolve ${plain} --choose-all kubectl-edit=take-theirs --write`);
+      expect(read()).toContain("level: debug");
+      expect(read()).not.toContain("zq7b");
+      expect(await run(`resolve ${plain} --choose apiKey=take-theirs --write`)).toContain("writes a hidden value");
+      expect(read()).toContain(`apiKey: ${edited.key}\n`);
     });
   });
 }

@@ -127,7 +127,12 @@ describe("the command line", () => {
       const object = liveObjects.find(({ kind }) => kind === key.kind);
       return object === undefined
         ? cluster.get(target, key, signal)
-        : { state: "live", object: fromPlainJson(object), source: { from: "cluster", context: "test" }, readAt: 0 };
+        : {
+            state: "live",
+            object: fromPlainJson(object),
+            source: { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false },
+            readAt: 0,
+          };
     },
   };
 

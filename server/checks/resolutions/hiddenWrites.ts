@@ -7,14 +7,12 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isCollection, isMap, listScalarTexts, type Value } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { isMultiLineText } from "../../../shared/hunks/lines.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { decideMasking } from "../../../shared/masking/hiddenValues.ts";
-import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
-import { replaceMaskedParts } from "../../../shared/masking/maskedParts.ts";
+import { replaceNewSecrets } from "../../../shared/masking/newSecrets.ts";
 import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
-import { isPlainText } from "../../../shared/masking/settingValues.ts";
 import { containsMaskToken } from "../../../shared/masking/tokens.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -46,7 +44,7 @@ export function withholdSecrets(
   const remaining = writes.flatMap((write) => {
     if (!withheld.includes(write)) return write;
     const own = valueAtPath(snapshot.object.value, write.path, snapshot.kind.type);
-    const value = replaceMaskedParts(maskNewSecrets(snapshot, write, searchUnit), own, (_, ownPart) => ownPart);
+    const value = keepOwnParts(snapshot, write, searchUnit);
     return value === undefined || equalValues(value, own ?? []) ? [] : { ...write, value };
   });
   return remaining.length === 0 ? undefined : { ...proposal, writes: remaining, withheld: [...withheld, ...earlier] };
@@ -66,7 +64,9 @@ export function describeWithheldValues({ kind }: Dispute, { options = [] }: Prop
 
 /** Whether a write brings a hidden value into a manifest that lacks it. The gate has other words for a masked value. */
 export function addsHiddenValue(snapshot: Snapshot, write: FieldValueWrite, searchUnit?: SecretSearch): boolean {
-  return !containsMaskToken(write.value) && maskNewSecrets(snapshot, write, searchUnit) !== write.value;
+  if (containsMaskToken(write.value)) return false;
+  const kept = keepOwnParts(snapshot, write, searchUnit);
+  return kept === undefined || !equalValues(kept, write.value);
 }
 
 /** A scalar of one line, or a variable with such a value. */
@@ -75,26 +75,24 @@ function isOneValue(value: Value): boolean {
   return value.size === 2 && value.has("name") && isOneValue(value.get("value") ?? []);
 }
 
-function maskNewSecrets(snapshot: Snapshot, { path, value }: FieldValueWrite, searchUnit?: SecretSearch): Value {
-  const { search, isInManifest } = readSecrets(snapshot);
-  return maskLikelySecrets(value, path, hashWithProcessKey, (text, likely) => [
-    ...likely.filter(({ word }) => !isInManifest(word)),
-    ...[...search(text), ...(searchUnit?.(text) ?? [])].filter(
-      ({ start, end }) => !isInManifest(text.slice(start, end)),
-    ),
-  ]);
+/** The value to write, with the file's own parts in place of the hidden ones. Undefined if it is left out. */
+function keepOwnParts(
+  snapshot: Snapshot,
+  { path, value }: FieldValueWrite,
+  searchUnit?: SecretSearch,
+): Value | undefined {
+  const { written, live } = decideMaskingOf(snapshot);
+  const own = valueAtPath(snapshot.object.value, path, snapshot.kind.type);
+  const searchLive: SecretSearch = (text) => [...live.search(text), ...(searchUnit?.(text) ?? [])];
+  return replaceNewSecrets(
+    path,
+    { value, search: searchLive },
+    { value: own, search: written.search },
+    hashWithProcessKey,
+  );
 }
 
-const readSecrets = memoize((snapshot: Snapshot) => {
+const decideMaskingOf = memoize((snapshot: Snapshot) => {
   const secrets = collectObjectSecrets(snapshot, false);
-  const ownSecrets = new Set(secrets.written.map(({ text }) => text));
-  let manifestText: string | undefined;
-  return {
-    search: decideMasking(secrets, hashWithProcessKey, { publicTexts: new Set(secrets.liveNames) }).live.search,
-    isInManifest(text: string): boolean {
-      manifestText ??= listScalarTexts(snapshot.object.value).join("\n");
-      // A plain word may be in the manifest by chance.
-      return manifestText.includes(text) && (!isPlainText(text) || ownSecrets.has(text));
-    },
-  };
+  return decideMasking(secrets, hashWithProcessKey, { publicTexts: new Set(secrets.liveNames) });
 });

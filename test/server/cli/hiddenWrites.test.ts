@@ -37,6 +37,7 @@ describe.each([
     ["--token, '@@TOKEN@@'", `--token, ${password}`],
     ["'%LOGIN_FLAG%'", `--db-password=${password}`],
     ["'--db=pg://app:((pw))@old'", `'--db=pg://app:${password}@new'`],
+    ["'--token=#{A}#', '--token=#{B}#'", `--token=${password}1, --token=${password}2`],
     ["--verbose", `--verbose, --token, ${password}`],
   ])("keeps the items %s, and takes the rest", async (mine, theirs) => {
     const { run, read, text } = setUpPod(
@@ -110,7 +111,12 @@ describe("a saved file", () => {
     const { root } = setUp(`kind: ConfigMap\n${print("mine-Pw-1", level)}`, print(password, "info", " # @ci"));
     const object = fromPlainJson(JSON.parse(readFileSync(path.join(root, "live.json"), "utf8")));
     const inputs = "-f web.yaml --field-manager ci --server-side";
-    const cluster = { state: "live", object, source: { from: "cluster", context: "test" }, readAt: 0 } as const;
+    const cluster = {
+      state: "live",
+      object,
+      source: { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false },
+      readAt: 0,
+    } as const;
     await cli(`save ${inputs} --to saved.json${flags}`, { cwd: root, cluster });
     const { stdout } = await cli(`check ${inputs} --live saved.json -o json`, { cwd: root });
     return { saved: readFileSync(path.join(root, "saved.json"), "utf8"), stdout, unit: JSON.parse(stdout).units[0] };
