@@ -7,16 +7,19 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import type { UnitSecrets } from "../../../shared/masking/hiddenValues.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import { getObjectNameWithoutContext } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
-import { checkSnapshot } from "../../checks/resolutions/public.ts";
+import { checkSnapshot, collectObjectSecrets } from "../../checks/resolutions/public.ts";
 import { sameObjectTwice } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
+import { createFindingHider } from "../masking/openFiles.ts";
+import { joinSecrets, noSecrets } from "../masking/unitSecrets.ts";
 import {
   createPerDocumentCache,
   deferredParseMinLength,
@@ -38,7 +41,6 @@ import {
 import { listChangeIds } from "./commonChanges.ts";
 import { combineRequests, type EvidenceRequest, requestHistory, requestNeededHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
-import { collectObjectSecrets } from "./objectSecrets.ts";
 import {
   buildSnapshot,
   collectSnapshotFacts,
@@ -86,6 +88,10 @@ export interface FileAnalyzer {
   getFileAnalysis(file: OpenFile): readonly DocumentAnalysis[];
   /** Analyzes one document without touching the others. */
   getDocumentAnalysis(file: OpenFile, document: YamlDocument): DocumentAnalysis;
+  /** See `SessionOptions.hidesValues`. */
+  readonly hidesValues: boolean;
+  /** The secrets of a file and of those that are applied with it, as of their last complete analysis. */
+  getSecrets(file: OpenFile): UnitSecrets;
   /** A token whose identity changes whenever any result for the file may have changed. */
   dependencies(file: OpenFile): unknown;
   listObjects(file: OpenFile, document: YamlDocument): readonly LocatedObject[];
@@ -98,6 +104,8 @@ export interface FileAnalyzer {
 /** The derived values of one document. */
 interface DerivedDocument {
   readonly snapshotFacts: Derived<readonly (SnapshotFacts | undefined)[]>;
+  /** Its findings may quote hidden values. */
+  readonly rawAnalysis: Derived<DocumentAnalysis>;
   readonly analysis: Derived<DocumentAnalysis>;
 }
 
@@ -121,7 +129,7 @@ interface BuildLookup {
 
 export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, findBuild }: BuildLookup): FileAnalyzer {
   const { graph, documentCache, appliers, openFiles, commits } = sources;
-  const { applySetMode, keepsSnapshots = false } = sources.options;
+  const { applySetMode, hidesValues = false, keepsSnapshots = false } = sources.options;
   const derivedByDocument = new WeakMap<YamlDocument, DerivedDocument>();
   /** The last logged reason why each object was not checked, to avoid repeating it. */
   const loggedReasons = new LRUCache<string, string>({ max: maxLoggedReasons });
@@ -134,6 +142,11 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
   let sliceDeadline = 0;
 
   const listObjects: FileAnalyzer["listObjects"] = (file, document) => locateObjects(documentCache, file, document);
+
+  const getPublishedSecrets = memoize((_: OpenFile) => graph.input(noSecrets, isDeepStrictEqual));
+  const deriveUnitSecrets = memoize((firstFile: OpenFile) =>
+    graph.derived(() => joinSecrets(listFilesCheckedWith(firstFile).map((file) => getPublishedSecrets(file).get()))),
+  );
 
   /** The derived values of one file: its analyses per document and combined. */
   const deriveFile = memoize((file: OpenFile) => {
@@ -178,7 +191,11 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
         before.length === after.length &&
         before.every((objectFacts, objectIndex) => isSameFacts(objectFacts, after[objectIndex])),
     );
-    return { snapshotFacts: facts, analysis: graph.derived(() => analyzeDocument(file, document, facts.get())) };
+    const rawAnalysis = graph.derived(() => analyzeDocument(file, document, facts.get()));
+    const analysis = hidesValues
+      ? graph.derived(() => hideAnalysis(rawAnalysis.get(), () => getPublishedSecrets(file).get()))
+      : rawAnalysis;
+    return { snapshotFacts: facts, rawAnalysis, analysis };
   }
 
   // Memoized, because thousands of files may filter the same list.
@@ -241,9 +258,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
       (snapshot, objectIndex) =>
         snapshot && {
           ...summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
-          ...(sources.isBatch && {
-            secrets: collectObjectSecrets(snapshot, findingsByIndex.has(objectIndex)),
-          }),
+          secrets: collectObjectSecrets(snapshot, findingsByIndex.has(objectIndex)),
         },
     );
     const historyRequest = combineRequests(
@@ -276,8 +291,8 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
   }
 
   function getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[] {
-    const { snapshotFacts, analysis } = getDerivedDocument(file, document);
-    return getOrCompute(snapshotCache, analysis.get(), () =>
+    const { snapshotFacts, rawAnalysis } = getDerivedDocument(file, document);
+    return getOrCompute(snapshotCache, rawAnalysis.get(), () =>
       buildSnapshots(file, documentCache.getDocumentToAnalyze(document), snapshotFacts.get()),
     );
   }
@@ -376,6 +391,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
         await readHistoryEarly(file);
       if (!(await runInTimeSlices(file, analyzeInSteps(file)))) continue;
       const changesCounts = sources.commonChanges.publish(file, collectChangeIds(deriveFile(file).allAnalyses.get()));
+      getPublishedSecrets(file).set(collectFileSecrets(deriveFile(file).allAnalyses.get()));
       if (!changesCounts || (await runInTimeSlices(file, analyzeInSteps(file)))) return;
     }
   }
@@ -443,6 +459,8 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
       sources.revisionFacts.onFileClosed();
       sources.evidentControllers.onFileClosed();
     },
+    hidesValues,
+    getSecrets: (file) => deriveUnitSecrets(listFilesCheckedWith(file)[0] ?? file).get(),
     getFileAnalysis: (file) => deriveFile(file).allAnalyses.get(),
     getDocumentAnalysis: (file, part) => getDerivedDocument(file, part).analysis.get(),
     dependencies: (file) => deriveChangeToken(file).get(),
@@ -457,6 +475,26 @@ const combineDocumentRequests = memoize((analyses: readonly DocumentAnalysis[]) 
 const collectChangeIds = memoize((analyses: readonly DocumentAnalysis[]) =>
   analyses.flatMap(({ changeIds }) => changeIds),
 );
+
+const collectFileSecrets = memoize((analyses: readonly DocumentAnalysis[]) =>
+  joinSecrets(analyses.flatMap(({ outcomes }) => outcomes.flatMap((outcome) => outcome?.secrets ?? []))),
+);
+
+/** Only a document with findings depends on the secrets of the others. */
+function hideAnalysis(analysis: DocumentAnalysis, getFileSecrets: () => UnitSecrets): DocumentAnalysis {
+  if (analysis.findings.length === 0) return analysis;
+  const hiders = analysis.outcomes.map(
+    (outcome) => outcome?.secrets?.versions && createFindingHider(outcome.secrets, getFileSecrets()),
+  );
+  if (hiders.every((hide) => hide === undefined)) return analysis;
+  return {
+    ...analysis,
+    findings: analysis.findings.map((one) => ({
+      ...one,
+      finding: hiders[one.objectIndex]?.(one.finding) ?? one.finding,
+    })),
+  };
+}
 
 function toDocumentFinding(
   finding: Finding,

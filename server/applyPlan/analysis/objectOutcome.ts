@@ -51,6 +51,7 @@ import {
 import { succeedsWithAnyValues } from "../../../shared/ownership/refusals/unknownValueTrial.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { describeApplierOfObject } from "../../checks/printers/public.ts";
 import {
   doesAnyRuleReportFailure,
@@ -197,6 +198,12 @@ function listCaveats(
 ): readonly NotCheckedReason[] {
   const caveats: NotCheckedReason[] = [];
   const { kind, live, object } = snapshot;
+  if (snapshot.unsavedValueNames !== undefined)
+    caveats.push({
+      cause: "no-live-object",
+      reason: `the saved file hides ${formatList(snapshot.unsavedValueNames)}`,
+      nextStep: "Check it against the cluster, or save it with --show-hidden",
+    });
   if (possibleReset !== undefined)
     caveats.push({
       cause: "unknown-input",

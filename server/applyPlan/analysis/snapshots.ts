@@ -54,6 +54,7 @@ import { createPruneAnalyzer, type RenderWholeUnit } from "./pruning.ts";
 import { findReinstall } from "./reinstalls.ts";
 import type { RemovedObject } from "./removalFindings.ts";
 import { createRevisionFactStore, type RevisionFactStore } from "./revisionFacts.ts";
+import { fillSavedAnswer } from "./savedAnswers.ts";
 import { findScalerNames } from "./scalers.ts";
 import { collectSecondOwners, type SecondOwnerFacts } from "./secondOwners.ts";
 import { judgeStorageClass } from "./storageClasses.ts";
@@ -363,11 +364,13 @@ export function buildSnapshot(
     facts.installsCrdFirst && answer.state === "noSuchKind"
       ? { state: "absent", source: answer.source }
       : fitSimulatedStatus(ignoreOwnersUnlessServerSide(answer, applier), kind);
+  const { answer: filledAnswer, uncheckedNames } = fillSavedAnswer(effectiveAnswer, manifestObject);
   const revisions = sources.revisionFacts.get(file, effectiveAnswer);
   const asWritten = withOwnMemoizedResults<Snapshot>({
     document,
     object: manifestObject,
-    live: effectiveAnswer,
+    live: filledAnswer,
+    ...(uncheckedNames && { unsavedValueNames: uncheckedNames }),
     ...(revisions && { revisions }),
     kind,
     applier,

@@ -1,7 +1,6 @@
 /** Turns the chosen proposals into edits of the user's files, each on the texts that the choices before it produced. */
 
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
-import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { explainGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { shiftEdits } from "../../../shared/manifest/model.ts";
@@ -16,14 +15,17 @@ import {
   type FieldChange,
   findProposalRefusal,
   getIntentWords,
+  hiddenValueRefusal,
   isRemoval,
   type Proposal,
   type SimulationFailure,
+  withholdSecrets,
 } from "../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { flagValuesName } from "../../desiredState/render/public.ts";
 import { getPostRendererFiles } from "../../io/files/public.ts";
 import { findSameObject } from "../builds/sameObject.ts";
+import { decideSnapshotMasking } from "../masking/openFiles.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
 import type { FileEdits } from "../types/change.ts";
@@ -62,8 +64,6 @@ export interface WrittenChoice extends Choice {
    */
   readonly instruction?: string;
   readonly effects: readonly Effect[];
-  /** The texts of the rules and patches that it adds to a deployer's object. They name objects and fields, and no value. */
-  readonly addedTexts?: readonly string[];
   /** The files in which it adds a `lookup`. */
   readonly lookupFiles?: readonly string[];
   readonly editedPaths?: readonly string[];
@@ -76,9 +76,11 @@ interface TextChange extends Omit<WrittenChoice, keyof UnitDispute | "policy"> {
 
 /** The result's files include `earlierFiles`, the edits that the choices build on. */
 export async function writeChoices(
-  choices: readonly Choice[],
+  proposedChoices: readonly Choice[],
   earlierFiles: readonly FileEdits[],
 ): Promise<WrittenChoices | SimulationFailure> {
+  const choices = proposedChoices.flatMap((choice) => withoutUnitSecrets(choice) ?? []);
+  if (choices.length < proposedChoices.length) return { failure: hiddenValueRefusal };
   const earlierTexts = listEditedTexts(earlierFiles);
   const found = { texts: new Map<string, string>(), textsBefore: new Map<string, string>() };
   const writtenChoices: WrittenChoice[] = [];
@@ -101,6 +103,19 @@ export async function writeChoices(
   // Each file is compared only once, since a diff costs more with every edit.
   const context = choices[0]?.object.scope.context;
   return { files: context ? addFoundTexts(context, earlierFiles, found) : earlierFiles, choices: writtenChoices };
+}
+
+/** A live value may repeat a secret of another object. Undefined if nothing else is left to write. */
+function withoutUnitSecrets(choice: Choice): Choice | undefined {
+  const { object, dispute } = choice;
+  if (choice.proposal.intent === "keep-mine" || choice.proposal.writes === undefined) return choice;
+  const secrets = object.scope.context.analysis.getSecrets(object.located.file);
+  const proposal = withholdSecrets(
+    dispute.snapshot,
+    choice.proposal,
+    decideSnapshotMasking(dispute.snapshot, secrets).live.search,
+  );
+  return proposal === choice.proposal ? choice : proposal && { ...choice, proposal };
 }
 
 /** Each edit parses its document again, so an object's edits are made in one step if there are more than this. */
@@ -269,7 +284,6 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
     editText: hasHazard(effects, "pinsValue") ? describePinning(edit) : edit,
     effects,
     instruction: instruction + remark,
-    addedTexts: (result.additions ?? []).flatMap(({ item }) => listScalarTexts(item)),
     ...(written.leaving === "lookup" && { lookupFiles: [...texts.keys()] }),
     texts,
     textsBefore,

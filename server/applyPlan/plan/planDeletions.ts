@@ -111,7 +111,7 @@ export function planRemovedObjects(
       file,
       range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },
       findings,
-      secrets: { written: [], live: collectSecrets(live) },
+      secrets: { written: [], live: collectSecrets(live), liveNames: [] },
       ...(stateBefore && {
         states: { ...commonStateFields, before: stateBefore, after: isKept ? stateBefore : undefined },
       }),

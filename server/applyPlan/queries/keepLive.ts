@@ -4,7 +4,7 @@
  */
 
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { listScalarTexts, stringAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { holdsPrivateValue } from "../../../shared/ownership/prediction/valueMarks.ts";
 import {
@@ -21,7 +21,7 @@ import {
   type OmittedField,
   selectLiveFields,
 } from "../../checks/fixes/public.ts";
-import { describeOption, describeOptionStep } from "../../checks/resolutions/public.ts";
+import { describeOption, describeOptionStep, describeWithheldValues } from "../../checks/resolutions/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { listAffectedNames, selectEffects } from "../edits/judge/policy.ts";
 import type { TriedChoice } from "../edits/judge/trial.ts";
@@ -88,10 +88,11 @@ function toChoices(object: UnitObject, fields: readonly ChosenField[]): readonly
 
 function describeKept(
   { path, live, sent, managers, isMoving }: ChosenField,
-  { dispute: { snapshot }, proposal, effects }: TriedChoice,
+  { dispute, proposal, effects }: TriedChoice,
   chosen: readonly ChosenField[],
   openConflictName: string | undefined,
 ): KeepLiveOutcome {
+  const { snapshot } = dispute;
   const { writes = [], coupled = [], displaced = [], options = [] } = proposal;
   const value = writes.find((write) => equalPaths(write.path, path))?.value ?? live;
   const unchosenPaths = [...coupled, ...displaced].filter(
@@ -103,6 +104,7 @@ function describeKept(
       ? describeOptionStep(describeOption(snapshot, option, options))
       : `it needs one forced apply. Don't force yet: that would also overwrite ${openConflictName}`,
   );
+  if (proposal.withheld !== undefined) warnings.push(describeWithheldValues(dispute, proposal));
   if (isMoving)
     warnings.push("this pins a value that a controller keeps changing. To leave it to the controller, use --unowned");
   if (changedNames.length > 0) warnings.push(`the edit also changes ${formatList(changedNames)}`);
@@ -114,9 +116,6 @@ function describeKept(
     detail: `${valueText}${managers.length === 0 ? "" : `, from ${formatOwnerNames(snapshot, managers)}`}`,
     warnings,
     edit: { path, before: sent, after: value },
-    publicTexts: [sent, ...writes.map((write) => write.value)]
-      .flatMap(listScalarTexts)
-      .filter((text) => !holdsPrivateValue(snapshot, text)),
   };
 }
 
@@ -126,7 +125,6 @@ function describeOmitted(snapshot: Snapshot, { path, reason, isWanted }: Omitted
     subject: nameField(snapshot, path),
     detail: reason,
     warnings: [],
-    publicTexts: [],
   };
 }
 

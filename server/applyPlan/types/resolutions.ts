@@ -87,6 +87,8 @@ export interface Resolution extends Preview {
   readonly mayWidenAccess: boolean;
   /** Whether an answer for all fields of a manager leaves this one out. */
   readonly needsOwnQuestion: boolean;
+  /** What the apply still does to a hidden value that the edit leaves out. */
+  readonly hiddenValueCaveat?: string | undefined;
   /** Whether it discards an edit that the user made to the field. */
   readonly dropsEdit: boolean;
   /** Whether it would discard such an edit, which cannot be ruled out without the last applied value. */
@@ -120,8 +122,6 @@ export interface Preview {
   readonly editTexts: readonly string[];
   /** The files in which the edits add a `lookup`, so that a template reads a value from the cluster. */
   readonly lookupFiles: readonly string[];
-  /** The scalars that the edits write or replace, which a diff may show. None is a Secret's. */
-  readonly publicTexts: readonly string[];
   /** Set by `hidePlan` if an edit or a patch file has a value that reports hide. */
   readonly writesHiddenValue?: true;
   readonly commands: readonly AdvisedCommand[];

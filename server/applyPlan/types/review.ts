@@ -2,6 +2,7 @@ import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Reversion } from "../../../shared/intents.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
+import type { UnitSecrets } from "../../../shared/masking/hiddenValues.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ReviewFocus, UnitChoice, VerdictAfterEdits } from "../../../shared/protocol/review.ts";
@@ -138,6 +139,7 @@ export interface UnownedFieldRemoval extends UnitRemoval {
   /** The names of the other files in a plain manifest's folder whose apply fails. Only a review looks for them. */
   readonly siblings?: { readonly names: readonly string[]; readonly areIncluded: boolean };
   readonly version: number;
+  readonly secrets: UnitSecrets;
 }
 
 export interface OtherManagers {

@@ -24,8 +24,6 @@ export interface KeepLiveOutcome {
   readonly subject: string;
   readonly detail: string;
   readonly warnings: readonly string[];
-  /** The scalars of the old and the new value, which a diff may show. None is a Secret's. */
-  readonly publicTexts: readonly string[];
   /** The field's value in the file, and the live one that replaces it. Not for output. */
   readonly edit?: DifferingField;
 }

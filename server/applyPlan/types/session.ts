@@ -136,6 +136,8 @@ export interface SessionOptions {
    * Only final answers are wanted: nothing is analyzed until the live objects and the cluster's schemas have arrived.
    */
   readonly isBatch?: boolean;
+  /** Hides values as findings are made, for the editor. The command line hides them in the finished plan. */
+  readonly hidesValues?: true;
   /** Set if the caller will request every object's snapshot after the analysis, so that more snapshots are cached. */
   readonly keepsSnapshots?: boolean;
   /** The Git readers by repository root, if the sessions of one run share them. */

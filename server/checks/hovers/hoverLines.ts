@@ -8,6 +8,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
+import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import { isGoZeroValue } from "../../../shared/ownership/model/compareValues.ts";
 import { compareLiveValueWithDefault, findDefaultOrigin } from "../../../shared/ownership/model/defaults.ts";
 import { composeFindingMessage, type Finding } from "../../../shared/ownership/model/finding.ts";
@@ -73,6 +74,8 @@ export interface HoverRequest extends OriginDetails {
   readonly releaseName?: string | undefined;
   /** Returns the plan's verdict on the object as text. Called only for a hover on the whole object. */
   readonly describeVerdict?: () => string | undefined;
+  /** What is hidden in the object's unit. */
+  readonly masking?: Masking;
 }
 
 /** Describes the whole object: the apply's effect, its owners, its last deployment, and where it was read. */
@@ -130,7 +133,7 @@ export function describeField(
   const staleLines = describeStaleObject(snapshot);
   const dataPath = findStoredSecretPath(object.kind, path);
   const isReported = findings.length > 0;
-  const [effect] = describeEffect(snapshot, live.live, path, isReported);
+  const [effect] = describeEffect(snapshot, live.live, path, isReported, request.masking);
   const { type, path: livePath } =
     dataPath === undefined
       ? toRecordedField(live.live, object.value, path, kind.type)
@@ -187,7 +190,7 @@ export const noApplier: Applier = { decided: false, ask: false, candidates: [], 
 function toOwnerContext(
   snapshot: Snapshot,
   live: Extract<LiveLookupResult, { readonly state: "live" }>,
-  { now, units, sourceLine, rollouts }: HoverRequest,
+  { now, units, sourceLine, rollouts, masking }: HoverRequest,
 ): OwnerDescriptionContext {
   // An export matches the entry of whoever created the object, but that manager has never seen this file.
   const isExport = stringAt(snapshot.object.value, "metadata", "uid") !== undefined;
@@ -198,6 +201,7 @@ function toOwnerContext(
     source: live.source,
     ownershipChanges: listContestedChanges(snapshot),
     isPrivateValue: (path, value) =>
+      (masking !== undefined && masking.live.mask(value, path) !== value) ||
       holdsPrivateValue(snapshot, value) ||
       (mayFieldHoldSecret(snapshot, { path, value }) && findValueMark(snapshot, { path, value }) !== undefined),
     now,
@@ -215,12 +219,18 @@ function describeChartValue({ object }: Snapshot, path: FieldPath, { releaseName
 }
 
 /** Describes what the apply or admission does to a field; empty if nothing, or if a finding says it. */
-function describeEffect(snapshot: Snapshot, live: LiveObject, path: FieldPath, isReported: boolean): string[] {
+function describeEffect(
+  snapshot: Snapshot,
+  live: LiveObject,
+  path: FieldPath,
+  isReported: boolean,
+  masking?: Masking,
+): string[] {
   const dataPath = findStoredSecretPath(snapshot.object.kind, path);
   if (dataPath !== undefined) return isReported ? [] : describeStringDataEffect(snapshot, live, path, dataPath);
   const admission = findAdmissionChange(snapshot, path);
   if (admission?.isEdited === false) return [escapeMarkdown(describeAdmissionChange(admission))];
-  return isReported ? [] : describeApplyEffect(snapshot, live, path);
+  return isReported ? [] : describeApplyEffect(snapshot, live, path, masking);
 }
 
 /**
@@ -248,7 +258,7 @@ function isUnownedDefault(snapshot: Snapshot, path: FieldPath, { owners, descend
 }
 
 /** Describes the apply's effect on the field; empty if it is unchanged. */
-function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPath): string[] {
+function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPath, masking?: Masking): string[] {
   const { object, kind, applier } = snapshot;
   if (isResetField(snapshot, path)) {
     return [
@@ -269,7 +279,11 @@ function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPa
   const { verdict, result } = predict(snapshot);
   const predictedValue = findCounterpartValue(snapshot, path, result?.object);
   if (predictedValue !== undefined && equalValues(predictedValue, liveValue)) return ["Apply won't change it"];
-  const change = describeValueChange(snapshot, { path, live: liveValue, sent: sentValue });
+  const change = describeValueChange(snapshot, {
+    path,
+    live: masking?.live.mask(liveValue, path) ?? liveValue,
+    sent: masking?.written.mask(sentValue, path) ?? sentValue,
+  });
   return [
     escapeMarkdown(
       verdict === "changes" && findOutdatedCrdCaveat(snapshot) === undefined

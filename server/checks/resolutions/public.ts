@@ -55,6 +55,7 @@ export {
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
 export { findProposalRefusal } from "./editGate.ts";
+export { describeWithheldValues, hiddenValueRefusal, hiddenValueWarning, withholdSecrets } from "./hiddenWrites.ts";
 export {
   describeOptionStep,
   droppedEditWords,
@@ -75,6 +76,7 @@ export {
 export { describeRemovalOutcome, findLiveOutcome, type LiveOutcome } from "./liveOutcome.ts";
 export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, DisputeChoice, LaterEdit, NextApply, Proposal } from "./model.ts";
+export { collectObjectSecrets } from "./objectSecrets.ts";
 export { simulateOnObject } from "./objectTrial.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { explainRefusedProposal, explainUnkeptExclusion, listProposals } from "./proposals.ts";

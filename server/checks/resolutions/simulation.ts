@@ -21,6 +21,7 @@ import {
 } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
 import { predictStateAfter } from "../../../shared/ownership/consequences/stateAfter.ts";
 import { findIgnoredField, withLookedUpValues } from "../../../shared/ownership/model/ignoredFields.ts";
@@ -68,17 +69,18 @@ export interface SimulationFailure {
 }
 
 /**
- * Simulates the apply after a proposal's steps, and returns its outcome or why it fails. `prepared` is the dispute's
+ * Simulates the apply after a proposal's steps, and returns its outcome or why it fails. `edited` is the dispute's
  * snapshot after those steps, and possibly after the steps of other resolutions. The `jointDisputes` of one object
  * share the predictions of their next writes and of their later edits.
  */
 export function simulateResolution(
   dispute: Dispute,
   proposal: Proposal,
-  prepared: Snapshot,
+  edited: Snapshot,
   jointDisputes: readonly Dispute[] = [dispute],
 ): Outcome | SimulationFailure {
   const { snapshot, field } = dispute;
+  const prepared = withWithheldValues(edited, proposal);
   if (findConflict(prepared, field.path) !== undefined) return { failure: "the field would still conflict" };
   const applied = setConflictsAside(prepared);
   const state = predictResolvedState(applied);
@@ -94,7 +96,7 @@ export function simulateResolution(
   );
   return {
     get failsDiffCheck() {
-      return !passesDiffCheck(dispute, proposal, prepared);
+      return !passesDiffCheck(dispute, proposal, edited);
     },
     get nextApply() {
       return proposal.leaving === "lookup" || proposal.leaving === "create-only"
@@ -106,6 +108,15 @@ export function simulateResolution(
       return readsOwnValue || proposal.leaving === "create-only" ? "ignored" : playLaterEdit(dispute, followUp);
     },
   };
+}
+
+/** The simulation assumes that a pipeline fills in the hidden values that a proposal leaves out. Its caveat says so. */
+function withWithheldValues(snapshot: Snapshot, { withheld }: Proposal): Snapshot {
+  if (withheld === undefined) return snapshot;
+  const { object, kind } = snapshot;
+  const write = (manifest: Value, { path, value }: FieldValueWrite): Value =>
+    withLiveValue(manifest, { path, live: value }, kind.type);
+  return { ...snapshot, object: { ...object, value: withheld.reduce(write, object.value) } };
 }
 
 /**

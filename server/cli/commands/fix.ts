@@ -93,26 +93,16 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
       `no object has a field ${unmatchedPath}: give a path as check or blame -o json prints it`,
     );
   const outcomes = listKeepLiveOutcomes(allRewrites, postponed);
-  const publicTexts = outcomes.flatMap((outcome) => outcome.publicTexts);
   // Write all files before printing the diff. A closed pipe ends the process, which would leave only some of them
   // written.
   const writeProblems = options.writesFiles && exitCode === exitCodes.clean ? await writeRewrites(files) : [];
   const writeFailures = writeProblems.map(
     ({ file, problem }) => `error: cannot write ${planRun.getFileName(file)}: ${problem}`,
   );
-  const findings = listFindings(planRun.plans).filter((finding) => finding.object !== undefined);
-  for (const edited of files) {
-    const fileFindings = findings.filter(({ file }) => file === edited.path);
+  for (const edited of files)
     environment.stdout(
-      printFileRewrite(
-        edited,
-        planRun.getFileName(edited.path),
-        fileFindings,
-        shouldUseColor(options, environment),
-        publicTexts,
-      ),
+      printFileRewrite(edited, planRun.getFileName(edited.path), shouldUseColor(options, environment)),
     );
-  }
   const notes = options.removesUnownedFields
     ? [...describeUnownedFields(planRun, removals), ...describeUnitOutcomes(planRun, removals)]
     : keepLivePaths !== undefined

@@ -28,6 +28,7 @@ import type { ChoiceArgument, DisputedField } from "../resolve/choices.ts";
 import {
   choiceNames,
   findChoice,
+  findManagerChoice,
   hasChoice,
   identifyField,
   nameChoice,
@@ -129,7 +130,7 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
   const choose: ResolutionRequest["choose"] = (finding) =>
     findChoice(choices, finding)?.intent ??
     answers.get(identifyField(finding)) ??
-    managerChoices.findLast((choice) => namesManager(choice, finding))?.intent ??
+    findManagerChoice(managerChoices, finding)?.intent ??
     (takesRecommendations ? "recommended" : undefined);
   let renderCaches = createRenderCaches();
   const toRequest = (tries: ResolutionRequest["tries"]): PlanRequest => ({

@@ -10,7 +10,6 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { joinChanges } from "../../applyPlan/edits/public.ts";
-import { listFindings } from "../../applyPlan/plan/public.ts";
 import type { Plan, PlannedObject, Preview, UnitFinding } from "../../applyPlan/types/public.ts";
 import { foldRows, toChangedObject } from "../../checks/printers/public.ts";
 import { describeOptionStep } from "../../checks/resolutions/public.ts";
@@ -74,7 +73,6 @@ export function combineResult(run: PlanRun): CombinedResult {
     files: joinChanges(problem === undefined ? recipes : []).files,
     editTexts: [...new Set(collect(({ editTexts }) => editTexts))],
     lookupFiles: collect(({ lookupFiles }) => lookupFiles),
-    publicTexts: collect(({ publicTexts }) => publicTexts),
     commands: [...new Map(collect(({ commands }) => commands).map((command) => [command.line, command])).values()],
     options: [
       ...new Map(collect(({ options }) => options).map((option) => [describeOptionStep(option), option])).values(),
@@ -115,13 +113,8 @@ export function printCombinedResult(
   { fields, openFields, preview, verdict, deferral }: CombinedResult,
   options: ResolveTextOptions,
 ): string {
-  const findings = listFindings(run.plans).filter((finding) => finding.object !== undefined);
   const chosenLines = describeChosenFields(fields, options);
-  const diffs = preview.files.map((edited) => {
-    const { path } = edited;
-    const fileFindings = findings.filter(({ file }) => file === path);
-    return printFileRewrite(edited, run.getFileName(path), fileFindings, options.useColor, preview.publicTexts);
-  });
+  const diffs = preview.files.map((edited) => printFileRewrite(edited, run.getFileName(edited.path), options.useColor));
   const effectLines = formatEffects(preview, options);
   const printBlock = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
   const blocks = diffs.length > 0 ? [diffs.join("")] : [];

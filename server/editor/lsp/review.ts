@@ -16,6 +16,7 @@ import {
   reviewRequest,
 } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { hideReview } from "../../applyPlan/masking/public.ts";
 import { takeFingerprint } from "../../applyPlan/queries/public.ts";
 import type { Resolution, UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
@@ -35,6 +36,8 @@ import { toEditedFiles } from "./workspaceEdits.ts";
 interface PlannedReview {
   readonly review: Review;
   readonly removal: UnownedFieldRemoval;
+  /** The same without its hidden values. */
+  readonly shown: UnownedFieldRemoval;
 }
 
 const unknownStatus: ReviewStatus = { progress: "unknown" };
@@ -76,8 +79,9 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     });
     if (removal === undefined || text !== document.getText())
       return { problem: "The file has changed. Open the review again" };
-    const content = buildReviewContent(removal, path.basename(toFilePath(uri) ?? uri));
-    if (content === undefined) return explainEmptyReview(removal, focus !== undefined);
+    const shown = hideReview(removal);
+    const content = buildReviewContent(shown, path.basename(toFilePath(uri) ?? uri));
+    if (content === undefined) return explainEmptyReview(shown, focus !== undefined);
     const { files, sourceUris } = removal;
     const fingerprint = takeFingerprint({
       fields: removal.disputes.map(({ id, finding: { dispute } }) => ({ id, dispute })),
@@ -88,11 +92,12 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     });
     return {
       removal,
+      shown,
       review: {
-        ...(scope.removal === undefined ? content : narrowToRemovals(content, removal, scope.removal.clickedIds)),
+        ...(scope.removal === undefined ? content : narrowToRemovals(content, shown, scope.removal.clickedIds)),
         files: toEditedFiles(files).toSorted((a, b) => Number(b.uri === uri) - Number(a.uri === uri)),
         sourceUris,
-        steps: listReviewSteps(removal),
+        steps: listReviewSteps(shown),
         commandFolder: commandFolder && toSanitizedLine(path.basename(commandFolder)),
         fingerprint,
       },
@@ -127,19 +132,19 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
   handleRequest(context, acceptReviewRequest, requestFailed, async (session, params) => {
     const planned = await planReview(session, params);
     if ("problem" in planned) return planned;
-    const { review, removal } = planned;
+    const { review, removal, shown } = planned;
     if (review.fingerprint !== params.fingerprint) return review;
     contestedFields.keep(params.uri, listForcedFindings(removal));
     follow(session, params, planned);
-    const commands = removal.preview?.commands ?? [];
+    const commands = shown.preview?.commands ?? [];
     if (commands.length === 0) return review;
     const file = toFilePath(params.uri);
     // An untitled document has no folder in which to write a patch file, so the patch stays inline in the command.
-    if (file === undefined) return { ...review, steps: listReviewSteps(removal, commands) };
+    if (file === undefined) return { ...review, steps: listReviewSteps(shown, commands) };
     const folder = listRoots().find((root) => isWithin(file, root)) ?? path.dirname(file);
     const written = await writeCommandFiles(commands, folder, review.commandFolder === undefined ? folder : ".");
     if ("problem" in written) return { problem: toSanitizedLine(`No file was changed: ${written.problem}`) };
-    return { ...review, steps: listReviewSteps(removal, written.commands) };
+    return { ...review, steps: listReviewSteps(shown, written.commands) };
   });
 
   handleRequest(context, reviewProgressRequest, unknownStatus, async (_, { fingerprint }) =>

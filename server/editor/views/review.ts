@@ -2,7 +2,6 @@
 
 import type { ConsequenceGroup, Review, ReviewProblem, ReviewRow } from "../../../shared/protocol/review.ts";
 import { formatCount, formatList, replaceUnsafeCharacters, toSanitizedLine } from "../../../shared/util/text.ts";
-import { hideChanges } from "../../applyPlan/masking/public.ts";
 import { describeOpenChoices, describeWhatNewClusterLacks } from "../../applyPlan/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { exportFixName } from "../../checks/fixes/public.ts";
@@ -115,9 +114,7 @@ export function groupChanges(
   { preview, problems }: UnownedFieldRemoval,
   fields: UnownedFieldRemoval["fields"],
 ): readonly ConsequenceGroup[] {
-  const objects = hideChanges(preview?.effects ?? []).map(({ object, consequences }) =>
-    toChangedObject(object, consequences),
-  );
+  const objects = (preview?.effects ?? []).map(({ object, consequences }) => toChangedObject(object, consequences));
   const changes = listPlainRows(objects).map(({ heading, lines }) => ({
     ...(heading !== undefined && { objects: toSanitizedLine(heading) }),
     // The lines of a diff keep their indentation.

@@ -67,6 +67,8 @@ export interface Snapshot {
   readonly lastFill?: LastFill | undefined;
   /** A workload's revisions, newest first. They are read only for a difference that nothing else explains. */
   readonly revisions?: readonly WorkloadRevision[] | undefined;
+  /** The keys and variables that a saved live object hides. It has the manifest's values for them. */
+  readonly unsavedValueNames?: readonly string[];
   /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
   readonly earlier?: () => readonly Value[];
   /**

@@ -7,8 +7,7 @@
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { equalPaths, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
-import { listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
-import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import { withLikelyReleasedManifest } from "../../../../shared/ownership/model/releaseState.ts";
@@ -17,7 +16,6 @@ import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapsh
 import { getPatchOriginal } from "../../../../shared/ownership/prediction/clientSideApply.ts";
 import { isCurrentEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
-import { holdsPrivateValue } from "../../../../shared/ownership/prediction/valueMarks.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
@@ -137,7 +135,6 @@ export async function tryChoices(
     files: approval.files,
     editTexts: [...new Set(written.choices.flatMap(({ editText }) => editText ?? []))],
     lookupFiles: written.choices.flatMap(({ lookupFiles = [] }) => lookupFiles),
-    publicTexts: written.choices.flatMap((choice) => [...listPublicTexts(choice), ...(choice.addedTexts ?? [])]),
     commands: [...new Map(allCommands.map((command) => [command.line, command])).values()],
     options: [
       ...(snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options))),
@@ -379,11 +376,4 @@ function isHeldByOthers({ live, applier }: Snapshot, path: FieldPath): boolean {
   return entries.some(
     (entry) => hasAtOrBelow(entry.fields, path) && !(applier.decided && isCurrentEntry(applier, entry)),
   );
-}
-
-function listPublicTexts({ dispute: { snapshot, field }, proposal: { writes = [] } }: Choice): readonly string[] {
-  if (hasSecretValues(snapshot.object)) return [];
-  return [field.sent, ...writes.map(({ value }) => value)]
-    .flatMap(listScalarTexts)
-    .filter((text) => !holdsPrivateValue(snapshot, text));
 }

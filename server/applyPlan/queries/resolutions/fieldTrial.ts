@@ -5,6 +5,8 @@ import type { ReviewFocus } from "../../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../../shared/util/text.ts";
 import type { Dispute } from "../../../checks/resolutions/public.ts";
 import { hasSameElements } from "../../../io/caching/graph.ts";
+import { hideFindingWithChoices } from "../../masking/choices.ts";
+import { createSnapshotHider } from "../../masking/openFiles.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { DisputeReport } from "../../types/resolutions.ts";
 import type { QueryContext } from "../context.ts";
@@ -55,7 +57,8 @@ export async function tryField(
       ? known.result
       : resolveDispute(objects, target, { tries: "all", choose: () => undefined });
   trialsByDispute.set(target.dispute, { inputs, result });
-  const { contested, dispute } = (await result).finding;
+  const { masking, quotes } = createSnapshotHider(target.dispute.snapshot, context.analysis.getSecrets(located.file));
+  const { contested, dispute } = hideFindingWithChoices(masking, quotes, (await result).finding);
   if (contested === undefined || file.version !== version) return undefined;
   const { resolutions } = dispute;
   // Undo in this file would not bring back a line that is removed from another one.

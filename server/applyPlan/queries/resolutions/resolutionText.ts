@@ -10,12 +10,12 @@ import {
   describeOptionStep,
   describeRemovalOutcome,
   droppedEditWords,
+  hiddenValueWarning,
   ignoredLaterEditWords,
   type LaterEdit,
   type NextApply,
 } from "../../../checks/resolutions/public.ts";
 import type { Consequence } from "../../../checks/rules/public.ts";
-import { hiddenValueWarning } from "../../masking/choices.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution } from "../../types/resolutions.ts";
 
@@ -121,11 +121,13 @@ export function describeCaveats({
   chartCaveat,
   baseCaveat,
   writesHiddenValue,
+  hiddenValueCaveat,
   removalCost,
   mayWidenAccess,
 }: Resolution): readonly string[] {
   const remarks = [
     writesHiddenValue && hiddenValueWarning,
+    hiddenValueCaveat,
     removalCost?.isAccessRule ? "decides access, so check what a new cluster allows without it" : undefined,
     mayWidenAccess && !removalCost?.isAccessRule ? "may allow more access" : undefined,
     dropsEdit ? droppedEditWords[isEditKnown ? "remark" : "doubtfulRemark"] : undefined,

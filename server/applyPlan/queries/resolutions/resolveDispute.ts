@@ -18,6 +18,7 @@ import type { AdvisedIntents, Dispute, Proposal, SimulationFailure } from "../..
 import {
   adviseOnDispute,
   describeContestedField,
+  describeWithheldValues,
   dropsOwnEdit,
   explainMergeObstacle,
   explainRefusedProposal,
@@ -221,11 +222,11 @@ function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
   if (findReasonToAsk({ dispute: choice.dispute, intent: choice.proposal.intent }, "click") !== undefined) return true;
   if (preview.files.length === 0 || selectRequiredCommands(preview.commands).length + preview.options.length > 0)
     return true;
-  const { resetsOnce, coupled } = choice.proposal;
+  const { resetsOnce, coupled, withheld } = choice.proposal;
   if (
     choice.effects.some(({ hazard }) => hazard !== "undoesChange" && hazard !== "overridesChart") ||
     resetsOnce ||
-    coupled !== undefined
+    (coupled ?? withheld) !== undefined
   )
     return true;
   const { field, leftovers } = choice.dispute;
@@ -289,6 +290,7 @@ function toResolution(
     pinsValue: hasHazard(choice.effects, "pinsValue"),
     chartCaveat: selectEffects(choice.effects, "overridesChart")[0]?.text,
     baseCaveat: selectEffects(choice.effects, "overridesBase")[0]?.text,
+    hiddenValueCaveat: proposal.withheld && describeWithheldValues(dispute, proposal),
     sharedFileCaveat: selectEffects(choice.effects, "otherUnits")[0]?.text,
     coupledPaths,
     deletedPaths,

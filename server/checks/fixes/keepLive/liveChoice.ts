@@ -7,7 +7,8 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { createDispute, findDisputeAt, findDisputeOfField } from "../../resolutions/dispute.ts";
-import type { Dispute, DisputeChoice, Proposal } from "../../resolutions/model.ts";
+import { withoutHiddenValues } from "../../resolutions/hiddenWrites.ts";
+import type { Dispute, DisputeChoice } from "../../resolutions/model.ts";
 import { explainRefusedProposal, listProposals } from "../../resolutions/proposals.ts";
 import { chooseForKeepLive } from "../../resolutions/unasked.ts";
 import { mayWidenAccess } from "../../resolutions/widerAccess.ts";
@@ -28,17 +29,19 @@ export function chooseLiveValue(
   snapshot: Snapshot,
   field: LiveField,
   isNamed: (field: Pick<LiveField, "path">) => boolean,
-): DisputeChoice | { readonly refusal: string } | "dropsOwnEdit" | "widensAccess" | "setByCluster" {
+): DisputeChoice | { readonly refusal: string } | "dropsOwnEdit" | "widensAccess" | "setByCluster" | "isHidden" {
   const dispute = findDisputeOfLiveValue(snapshot, field, isNamed(field));
   const intent = isNamed(field) ? "take-theirs" : chooseForKeepLive(dispute);
+  if (intent === undefined && listProposals(dispute, "take-theirs")[0]?.writesHiddenValue) return "isHidden";
   if (intent === undefined) return mayWidenAccess(dispute, "take-theirs") ? "widensAccess" : "dropsOwnEdit";
   const refusal = explainRefusedProposal(dispute, intent);
   if (refusal !== undefined) return { refusal };
   // A dispute proposes no write for a single field that the file lacks.
   const isPlainWrite = field.sent === undefined;
-  const plainWrite: Proposal = { intent, writes: [{ path: field.path, value: field.live }] };
+  const plainWrite = withoutHiddenValues(snapshot, { intent, writes: [{ path: field.path, value: field.live }] });
   const [proposal = isPlainWrite ? plainWrite : undefined] = listProposals(dispute, intent);
   if (proposal === undefined) return "setByCluster";
+  if (proposal.writesHiddenValue && !isNamed(field)) return "isHidden";
   const partners = (proposal.coupled ?? []).flatMap((path) => findDisputeOfField(snapshot, path) ?? []);
   return partners.every((partner) => isNamed(partner.field) || chooseForKeepLive(partner) === intent)
     ? { dispute, proposal }

@@ -131,6 +131,8 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
         omitted.push({ path, reason: `that may undo your own edit of this field. ${override}`, isWanted });
       else if (choice === "widensAccess")
         omitted.push({ path, reason: `that may allow more access. ${override}`, isWanted });
+      else if (choice === "isHidden")
+        omitted.push({ path, reason: `its value is hidden, and may be a credential. ${override}`, isWanted });
       else if (choice === "setByCluster") omitted.push({ path, reason: "every cluster sets it by itself", isWanted });
       else if ("refusal" in choice) omitted.push({ path, reason: choice.refusal, isWanted });
       else chosen.push({ ...field, ...choice });
