@@ -13,7 +13,6 @@ import { completionRequest } from "./completion/protocol.ts";
 import { failWith } from "./exitCode.ts";
 import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs/inputs.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
-import { provideAbortSignalAny } from "./process/abortSignalAny.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./process/heapLimits.ts";
 import { findInstalledDocs, readInstalledVersion } from "./process/installation.ts";
 import { createWriter } from "./process/output.ts";
@@ -24,7 +23,6 @@ import { createPrompt } from "./terminal/prompt.ts";
 import { createTerminalSignIn } from "./terminal/signIn.ts";
 import { wrapAfter } from "./terminal/wrap.ts";
 
-provideAbortSignalAny();
 limitHeapOfLongRun();
 cleanUpOnSignals();
 allowBlockingReads();

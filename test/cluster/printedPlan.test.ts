@@ -123,3 +123,24 @@ describe("a value from --set", () => {
     expect(await printPlan(project, flags)).toMatch(/✗ \[exporter\] image .* chart\/values\.yaml:3\n/);
   });
 });
+
+test("a new version of the chart folds its lines, but none if the user's values change too", async () => {
+  const project = createHelmProject(cluster, "helm4");
+  function writeChart(version: string, word: string): void {
+    const lines = [...Array.from({ length: 9 }, (_, index) => `${word}${index} = on`), "target = {{ .Values.target }}"];
+    project.write("chart/Chart.yaml", `apiVersion: v2\nname: web\nversion: ${version}\n`);
+    project.write(
+      "chart/templates/all.yaml",
+      `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\ndata:\n  conf: |\n    ${lines.join("\n    ")}\n`,
+    );
+  }
+  writeChart("1.0.0", "input");
+  project.write("prod.yaml", "target: north\n");
+  await project.helm("install web ./chart --create-namespace -f prod.yaml");
+  writeChart("1.1.0", "source");
+  expect(await printPlan(project, "-f prod.yaml")).toContain("… 6 more lines");
+  project.write("prod.yaml", "target: south\n");
+  const plan = await printPlan(project, "-f prod.yaml");
+  expect(plan).toContain("    + target = south\n");
+  expect(plan).not.toContain("more lines");
+});

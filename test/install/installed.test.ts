@@ -36,7 +36,7 @@ import { testSignals } from "./signalTests.ts";
 import { testSignIn } from "./signInTests.ts";
 
 /** The first release of the oldest supported major version that conda-forge has. */
-const oldestNodeVersion = "20.1.0";
+const oldestNodeVersion = "20.18.0";
 
 let server: TestServer;
 

@@ -15,10 +15,10 @@ type ReleaseReport = Required<Pick<Plan, "notes" | "gaps">>;
 const emptyReport: ReleaseReport = { notes: [], gaps: [] };
 
 export function identifyChart({ sources }: PlanContext, { file, release, rendering }: UnitBuild): Plan["chart"] {
-  const { chart, helmMajor } = rendering;
+  const { chart, helmMajor, hasSameValues = false } = rendering;
   if (chart === undefined || release === undefined || release.operation === "template") return undefined;
   const lastVersion = sources.releases.findLast(file.target, release)?.chartVersion;
-  return { release: release.name, name: chart.name, version: chart.version, lastVersion, helmMajor };
+  return { release: release.name, name: chart.name, version: chart.version, lastVersion, hasSameValues, helmMajor };
 }
 
 export function reportLastRelease(

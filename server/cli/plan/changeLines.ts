@@ -127,7 +127,11 @@ function toChangedObject(
   const isApplied = planned.action === "update" || (planned.action === "fail" && part === "whole");
   const restartsPods = planned.restartsPods === true && isApplied && remark === undefined;
   const hasOnlyOwnChanges = keepsChartVersion(plan);
-  return { kind, name, remark, restartsPods, hasOnlyOwnChanges, rows: [...reportedRows, ...otherRows] };
+  const mayHaveOwnChanges = plan.chart?.hasSameValues === false;
+  // Telling the user's lines from the chart's would take another rendering, so only a pure upgrade has lines folded.
+  const isWhole = hasOnlyOwnChanges || plan.chart?.hasSameValues !== true;
+  const rows = [...reportedRows, ...otherRows].map((row) => ({ ...row, isWhole }));
+  return { kind, name, remark, restartsPods, hasOnlyOwnChanges, mayHaveOwnChanges, rows };
 }
 
 /** The labels also tell of a subchart, and of a release whose last revision was not read. */

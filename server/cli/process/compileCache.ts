@@ -35,8 +35,6 @@ const headerBytes = 12;
 
 export function runWithCompileCache(bundlePath: string): void {
   const require = createRequire(bundlePath);
-  // zlib has checksums since Node 20.15.
-  if (zlib.crc32 === undefined) return void require(bundlePath);
   const sourceBytes = fs.readFileSync(bundlePath);
   const sourceChecksum = zlib.crc32(sourceBytes);
   const v8VersionTag = cachedDataVersionTag();

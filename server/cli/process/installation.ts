@@ -35,9 +35,8 @@ export function startLanguageServer(): void {
 
 /** Returns undefined unless this is the standalone executable. */
 function readExecutableAsset(name: string): string | undefined {
-  // Node before 20.16 lacks `getBuiltinModule`, and is never the executable.
-  const sea = process.getBuiltinModule?.("node:sea");
-  return sea?.isSea() ? sea.getAsset(name, "utf8") : undefined;
+  const sea = process.getBuiltinModule("node:sea");
+  return sea.isSea() ? sea.getAsset(name, "utf8") : undefined;
 }
 
 function findEntryScript(): string {

@@ -1,3 +1,4 @@
+import stringWidth from "string-width";
 import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
@@ -28,15 +29,9 @@ export function printSafeJson(value: unknown): string {
 
 /** How many columns of a terminal a printable text takes. */
 export function countColumns(text: string): number {
-  let width = 0;
-  for (const character of text)
-    width += zeroWidthPattern.test(character) ? 0 : doubleWidthPattern.test(character) ? 2 : 1;
-  return width;
+  // Our own signs are one column wide. Without them most texts are ASCII, which spares the library 30 ms of set-up.
+  return stringWidth(text.replace(/[→✗±·…]/g, "?"));
 }
-
-const zeroWidthPattern = /^[\p{M}\p{Cf}]$/u;
-const doubleWidthPattern =
-  /^[\p{Emoji_Presentation}\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\u3000-\u303f\uff01-\uff60\uffe0-\uffe6]$/u;
 
 export function shouldUseColor(
   { color }: Pick<CheckOptions, "color">,

@@ -1,19 +1,8 @@
-/** Colours and weights for a terminal. Node has `util.styleText` only since 20.12. */
+import util from "node:util";
 
-/** The codes that switch each style on and off. */
-const codesByStyle = {
-  bold: [1, 22],
-  dim: [2, 22],
-  red: [31, 39],
-  green: [32, 39],
-  yellow: [33, 39],
-  blue: [34, 39],
-  cyan: [36, 39],
-} as const;
+export type Style = "bold" | "dim" | "red" | "green" | "yellow" | "blue" | "cyan";
 
-export type Style = keyof typeof codesByStyle;
-
+/** Styles a text whatever stdout is, since the caller has followed `--color`. */
 export function styleText(style: Style, text: string): string {
-  const [on, off] = codesByStyle[style];
-  return `\u001b[${on}m${text}\u001b[${off}m`;
+  return util.styleText(style, text, { validateStream: false });
 }

@@ -1,6 +1,7 @@
 /** Prints a unified diff for a terminal. */
 import { type StructuredPatchHunk, structuredPatch } from "diff";
 import { sanitizeLine } from "./printable.ts";
+import { type Style, styleText } from "./styles.ts";
 
 export interface DiffSide {
   readonly name: string;
@@ -12,7 +13,7 @@ export interface DiffSide {
 /** The search for the shortest diff is quadratic. After this time the whole text counts as replaced. */
 const diffTimeoutMs = 2_000;
 
-const ansiColorBySign: Readonly<Record<string, number>> = { "-": 31, "+": 32, "@": 36 };
+const stylesBySign: Readonly<Record<string, Style>> = { "-": "red", "+": "green", "@": "cyan" };
 
 /** Formats a unified diff of the two sides. Returns an empty string if their texts are equal. */
 export function printUnifiedDiff(before: DiffSide, after: DiffSide, useColor: boolean): string {
@@ -20,8 +21,8 @@ export function printUnifiedDiff(before: DiffSide, after: DiffSide, useColor: bo
   const hunks = findHunks(before, after, 3);
   const lines = [`--- ${before.name}`, `+++ ${after.name}`, ...hunks.flatMap((hunk) => printHunk(hunk, before, after))];
   const colorizeLine = (line: string, index: number): string => {
-    const color = index < 2 ? 1 : ansiColorBySign[line.charAt(0)];
-    return useColor && color !== undefined ? `\u001b[${color}m${line}\u001b[0m\n` : `${line}\n`;
+    const style = index < 2 ? "bold" : stylesBySign[line.charAt(0)];
+    return `${useColor && style !== undefined ? styleText(style, line) : line}\n`;
   };
   return lines.map(sanitizeLine).map(colorizeLine).join("");
 }

@@ -1,16 +1,24 @@
 /** Breaks prose between words, since a terminal would break it inside one. */
 
+import { countColumns } from "./printable.ts";
+
 /** A word that is longer than `width` stays whole. */
 function wrapWords(text: string, width: number): readonly string[] {
   const [first = "", ...words] = text.split(" ");
   const lines: string[] = [];
   let line = first;
-  for (const word of words)
-    if (line.length + 1 + word.length <= width || line === "") line += ` ${word}`;
-    else {
+  let lineWidth = countColumns(first);
+  for (const word of words) {
+    const wordWidth = countColumns(word);
+    if (lineWidth + 1 + wordWidth <= width || line === "") {
+      line += ` ${word}`;
+      lineWidth += 1 + wordWidth;
+    } else {
       lines.push(line);
       line = word;
+      lineWidth = wordWidth;
     }
+  }
   return [...lines, line];
 }
 

@@ -17,7 +17,7 @@ describe("force", () => {
     expect(findings).toEqual([
       expect.stringMatching(/^warning recreates-object: Data loss: .* create it again: .*must be at least "5Gi"/),
     ]);
-    expect([code, report.findings[0]?.dataLoss]).toEqual([0, true]);
+    expect([code, report.findings[0]?.dataLoss]).toEqual([1, true]);
   });
 
   test("deletes an object that is invalid by itself, and does not create it again", async () => {

@@ -18,7 +18,7 @@ import {
   type RowEntry,
   ranks,
 } from "./rowEntries.ts";
-import { isChecksum, isVersionLabel, splitSchemaChange } from "./rowKinds.ts";
+import { isChartLabel, isChecksum, isVersionLabel, splitSchemaChange } from "./rowKinds.ts";
 import { describeValues, type RowDetail } from "./rowText.ts";
 
 export interface RowSection<Row> {
@@ -105,6 +105,7 @@ function splitEntry<Row extends RankedRow>(entry: RowEntry<Row>): readonly Entry
   if (row.rank !== undefined || object.hasOnlyOwnChanges) return [{ topic: "shown", entry }];
   if (schemaChange !== undefined)
     return [{ topic: "schema", entry }, ...(schemaChange.rest ? [show(schemaChange.rest)] : [])];
+  if (object.mayHaveOwnChanges) return [{ topic: isChartLabel(row) ? "label" : "shown", entry }];
   if (isVersionLabel(row)) return [{ topic: "label", entry }];
   return [{ topic: isChecksum(row) ? "checksum" : "shown", entry }];
 }

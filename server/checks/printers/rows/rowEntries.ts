@@ -28,6 +28,8 @@ export interface RankedRow extends PlanRow {
   readonly rank?: number | undefined;
   /** What else must be equal for the rows of two objects to be shown as one. */
   readonly identity?: string | undefined;
+  /** Set if any of the row's lines may be the user's own change, so that none is folded. */
+  readonly isWhole?: boolean | undefined;
 }
 
 export interface ChangedObject<Row extends RankedRow = RankedRow> extends NamedObject {
@@ -36,6 +38,8 @@ export interface ChangedObject<Row extends RankedRow = RankedRow> extends NamedO
   readonly remark?: string | undefined;
   /** Set if the object's chart keeps its version, so that even a label or a checksum follows from the user's edit. */
   readonly hasOnlyOwnChanges?: boolean | undefined;
+  /** Set if the chart's version changes and its values may too, which can then change a version label or a checksum. */
+  readonly mayHaveOwnChanges?: boolean | undefined;
   readonly rows: readonly Row[];
 }
 

@@ -53,14 +53,17 @@ function getRowSign(row: PlanRow): RowText["sign"] {
   return row.before === undefined ? "+" : "-";
 }
 
-export function describeValues(row: PlanRow, { isVerbose = false }: RowDetail = {}): RowText {
+export function describeValues(
+  row: PlanRow & { readonly isWhole?: boolean | undefined },
+  { isVerbose = false }: RowDetail = {},
+): RowText {
   const sign = getRowSign(row);
   if (row.summary !== undefined) return { ...noDiff, sign, text: row.summary };
   const tags = isVerbose || sign === "=" ? undefined : describeTags(row);
   if (tags !== undefined) return { ...noDiff, sign, ...tags };
   const text = describeInRow(row);
   if (text !== undefined) return { ...noDiff, sign, text };
-  const diff = finishDiff(getDraft(row), isVerbose);
+  const diff = finishDiff(getDraft(row), isVerbose || row.isWhole === true);
   const lines = sign === "=" ? diff.lines.map((line) => ({ ...line, sign: " " as const })) : diff.lines;
   return { ...diff, lines, sign, text: row.isSameValue ? equalRemark : "" };
 }

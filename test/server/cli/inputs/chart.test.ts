@@ -77,7 +77,7 @@ test("a finding is located at the value and names the template line; Secret valu
 test("Secret values are not printed when .field-ownership.yaml names the release", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const { said } = await check("--live live.yaml --field-manager ci --verbose", "-f shop/values.yaml");
-  expect(said).toContain('> 3 | "replicas": 3');
+  expect(said).toContain("shop/values.yaml:3");
   expect(said).not.toContain("hunter");
 });
 

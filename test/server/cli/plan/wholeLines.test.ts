@@ -91,10 +91,8 @@ test.each(sampleInShortRun("changes of settings", cases, 8))("change $index", as
       }
   }
 
-  expect(allLines).toEqual(expect.arrayContaining(shownLines));
-  const foldedCount = Number(/^Add --verbose for the (\d+) folded/m.exec(plan)?.[1] ?? 0);
-  expect(shownLines.length + foldedCount).toBe(allLines.length);
-  expect(plan.replace(/^ {4}… \d+ more lines?$/gm, "")).not.toContain("…");
+  expect(shownLines).toEqual(allLines);
+  expect(plan).not.toContain("…");
   expect(plan).not.toMatch(/ (\S+) → \1(?:\s|$)/);
   expect(plan).not.toMatch(/^ {4}- (.*)\n {4}\+ \1$/m);
   // A rule that is named has its verbs.

@@ -16,3 +16,7 @@ test("keeps a word whole that is wider than the terminal", () => {
 test("leaves output for a pipe on one line", () => {
   expect(wrapAfter("  ", "a b c", undefined)).toEqual(["  a b c"]);
 });
+
+test("a wide character takes two columns", () => {
+  expect(wrapAfter("", "設定 設定 ab", 8)).toEqual(["設定", "設定 ab"]);
+});
