@@ -40,10 +40,10 @@ test("the chart's defaults cause no finding for a release that has other values"
   };
   const installedWith = "--set level=debug,persist=true";
   const release = await installPackedRelease(cluster, "helm4", { ...chart, templates, installedWith });
-  const { code, stdout, stderr } = await release.run(`check --read-release=false -- ${upgrade}`);
-  expect(stderr).toContain("values from the last release are not read");
-  expect(stderr).toMatch(/only a stored value can keep PersistentVolumeClaim \S*data/);
-  expect(stdout).not.toMatch(/error|warning|delete|no findings/);
+  const { code, stdout } = await release.run(`check --read-release=false -- ${upgrade}`);
+  expect(stdout).toContain("values from the last release are not read");
+  expect(stdout).toMatch(/only a stored value can keep PersistentVolumeClaim \S*data/);
+  expect(stdout).not.toMatch(/^ *[✗!-] |^The .* will succeed|Nothing changes/m);
   expect(code).toBe(0);
   expect(await release.run(`check --strict -- ${upgrade}`)).toMatchObject(clean);
   await release.shell(upgrade);

@@ -164,7 +164,7 @@ describe("a new first item", () => {
 describe("a change that the patch hides", () => {
   test("is reported for a new version of the chart, until the patch is kept", { timeout }, async () => {
     const release = await installPatched(printSettings("web"), editLevel, "app.yaml");
-    const warning = /patches.yaml:3:3: warning: This patch overrides data.app.yaml of ConfigMap web/;
+    const warning = /! This patch overrides data.app.yaml of ConfigMap web.*\n.*patches.yaml:3\n/;
     await release.pack({ "all.yaml": printSettings("web", "level: warn") });
     expect((await release.check()).stdout).toMatch(warning);
     expect(await release.openInEditor("prod.yaml", { readsReleases: true })).toMatchObject({

@@ -110,6 +110,8 @@ interface PlannedChart {
   readonly version: string;
   /** The version in the last release, if that was read. */
   readonly lastVersion: string | undefined;
+  /** Whether the user's values are known to be those of the last release. */
+  readonly hasSameValues: boolean;
   readonly helmMajor: number | undefined;
 }
 

@@ -113,6 +113,8 @@ export interface Rendering {
   readonly probeValues?: () => ValuesProbe;
   /** The last release's values that the upgrade discards. */
   readonly droppedValues?: DroppedValues;
+  /** Whether the user's values are known to be those of the last release. */
+  readonly hasSameValues?: boolean;
   /** Set if the release does not fit into the Secret in which Helm stores it. */
   readonly oversizedRelease?: OversizedRelease;
   readonly postRenderer?: PostRenderer;

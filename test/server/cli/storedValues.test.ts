@@ -131,7 +131,7 @@ test.each([
 ])("a stored value conflicts: --read-release%s", async (flags) => {
   const { code, said, queries } = await check(`check --read-release${flags}`);
   expect(queries).toEqual([{ name: "shop", namespace: "shop", withValues: true }]);
-  expect(said).toMatch(/✗ .*conflicts with .*shop\/templates\/web\.yaml:6\n/);
+  expect(said).toMatch(/✗ .*conflicts with .*shop\/templates\/web\.yaml\n/);
   expect(said).not.toContain("hunter2");
   expect(code).toBe(1);
 });

@@ -6,7 +6,7 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isMap, mergeValues, type Value } from "../../../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../../../shared/manifest/documents.ts";
 import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
 import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
@@ -34,7 +34,7 @@ import { parseHelmOutput } from "./yaml.ts";
 export const stdinLayerName = "-";
 
 interface LayersWithStoredValues
-  extends Pick<Rendering, "storedValues" | "droppedValues">,
+  extends Pick<Rendering, "storedValues" | "droppedValues" | "hasSameValues">,
     Pick<HelmInputs, "withheld"> {
   readonly layers: readonly ValuesLayer[];
   /** Replaces the release's flags. */
@@ -110,9 +110,11 @@ async function insertStoredLayer(
     const changes = listChangedValues(lastRelease.values.supplied, release, layers);
     const keyPaths = changes.filter(({ isDropped }) => isDropped).map(({ keys }) => keys);
     const changedKeyPaths = changes.map(({ keys }) => keys);
-    return { layers, droppedValues: { keyPaths, changedKeyPaths, storedAt: lastRelease.deployedAt } };
+    const droppedValues = { keyPaths, changedKeyPaths, storedAt: lastRelease.deployedAt };
+    return { layers, droppedValues, hasSameValues: areSameValues(lastRelease.values.supplied, flags, userLayers) };
   }
-  if (policy !== "reuse" && lastRelease?.values?.supplied.size === 0) return { layers };
+  const hasSameValues = flags.length === 0 && userLayers.every(isEmpty);
+  if (policy !== "reuse" && lastRelease?.values?.supplied.size === 0) return { layers, hasSameValues };
   if (lastRelease?.values === undefined) {
     // `null` is what "helm get values" prints for a release that has no values.
     const isDeclaredEmpty =
@@ -141,8 +143,19 @@ async function insertStoredLayer(
     layers: [...keptDefaultLayers, storedLayer, ...reused.userLayers],
     flags: reused.flags,
     storedValues: "read",
+    hasSameValues,
     needsReuseFlag,
   };
+}
+
+/** False also if that is not known, as for the value of a flag. */
+function areSameValues(stored: Value, flags: readonly string[], userLayers: readonly ValuesLayer[]): boolean {
+  if (listFlagAssignments(flags).length > 0 || userLayers.some(({ unknown }) => unknown)) return false;
+  const given = userLayers.flatMap((layer) => layer.documents().flatMap(({ value }) => (isMap(value) ? [value] : [])));
+  return equalValues(
+    given.reduce<Value>((merged, value) => mergeValues(merged, value), new Map()),
+    stored,
+  );
 }
 
 /** Values can also switch a subchart on or off. */
