@@ -197,7 +197,7 @@ export interface ProposalLink {
 }
 
 /** The short-lived session in which a service plans a unit. */
-export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "dispose"> {
+export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "filesChanged" | "dispose"> {
   /**
    * Replaces the texts that the session has planned, so that the next plan analyzes only the edited objects. Returns
    * false if an edit reaches further, as when an object is added or renamed. The session is then of no more use.

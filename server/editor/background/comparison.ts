@@ -116,7 +116,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     for (const sessions of Object.values(sessionsByReference)) sessions.clear();
   }
 
-  /** A session has read the other files and the Git history once, and knows whether its file is saved. */
+  /** A session has read the other files once, and knows whether its file is saved. */
   function followTyping([file = "", otherFile]: readonly string[], unsavedTexts: TextsByPath): void {
     const nextFile = otherFile === undefined && unsavedTexts.has(file) ? file : undefined;
     if (nextFile !== typedFile) dropSessions();
@@ -140,6 +140,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
 
   async function plan(request: ComparisonRequest): Promise<RepositoryComparison | undefined> {
     const { options, openTexts } = request;
+    if (request.mayDiskHaveChanged) for (const sessions of Object.values(sessionsByReference)) sessions.onDiskChange();
     let empty: RepositoryComparison = { ref: "the base branch", isSimulated: false, changedFiles: [], plans: [] };
     try {
       const unsavedTexts = await findUnsavedTexts(new Map([...openTexts].filter(([file]) => isWithin(file, root))));

@@ -18,6 +18,8 @@ export interface KeptSessions {
   borrow(key: string): { readonly session: PlanningSession | undefined; giveBack(session: PlanningSession): void };
   /** Keeps the result of work on the base revision, which no edit changes. */
   getOrComputeForBase<Result>(request: unknown, compute: () => Promise<Result>): Promise<Result>;
+  /** Call when the disk may have changed without a change of any input, as after a save or a commit. */
+  onDiskChange(): void;
   /** Also drops the sessions that are borrowed, once they are given back. */
   clear(): void;
 }
@@ -42,6 +44,9 @@ export function createKeptSessions(): KeptSessions {
         else current.set(key, usedSession);
       }
       return { session, giveBack };
+    },
+    onDiskChange() {
+      for (const session of current.values()) session.filesChanged([]);
     },
     clear() {
       for (const session of current.values()) session.dispose();
