@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { globSync, readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
+import { minVersion } from "semver";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runProgram } from "../cluster/runProgram.ts";
 import { startServer, type TestServer } from "../cluster/server.ts";
@@ -111,8 +112,8 @@ describe.skipIf(isShortRun)("the oldest Node.js", () => {
 
   test("it is of the version that the package asks for", () => {
     const { engines } = JSON.parse(readFileSync(path.join(checkout, "package.json"), "utf8"));
-    const major = execFileSync("node", ["--print", "parseInt(process.versions.node)"], openShell());
-    expect(engines.node).toBe(`>=${String(major).trim()}`);
+    const version = execFileSync("node", ["--print", "process.versions.node"], openShell());
+    expect(minVersion(engines.node)?.version).toBe(String(version).trim());
   });
 });
 
