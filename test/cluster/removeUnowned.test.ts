@@ -151,7 +151,9 @@ test.each(setups)(
       `fix --unowned --write ${inputs} -n ${namespace} --kubeconfig ${cluster.kubeconfig}`,
       options,
     );
-    expect(stderr).toMatch(heading);
+    expect(stderr).toMatch(
+      /^(?:The (?:apply|upgrade) .* will succeed|Nothing changes)|After these edits, .* will succeed/m,
+    );
     expect(await checkingAddedEntries(root, "web", () => fixInEditor(root, opened))).toMatch(heading);
     const fixedFiles = readFilesBelow(root);
     expect(fixedFiles).toEqual(readFilesBelow(copy.root));

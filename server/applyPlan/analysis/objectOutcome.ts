@@ -160,7 +160,7 @@ function measureExtent(
   snapshot: Snapshot,
   action: PlanAction,
   rows: readonly PlanRow[] = [],
-): Pick<ObjectOutcome, "extent" | "conflictPaths" | "restartsPods"> {
+): Pick<ObjectOutcome, "extent" | "conflictPaths" | "restartsPods" | "mayRestartPods"> {
   if (action === "fail") {
     const errors = getFinalApplyOutcome(snapshot).verdict === "refused" ? listRefusedFields(snapshot).length : 0;
     const conflictPaths = predict(snapshot).conflicts.map(({ path }) => path);
@@ -182,6 +182,7 @@ function measureExtent(
     : {
         extent: { ...noExtent, fields: change.fields },
         ...(change.rollsOut && { restartsPods: true }),
+        ...(change.mayRollOut && { mayRestartPods: true }),
       };
 }
 

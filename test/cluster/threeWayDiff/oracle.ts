@@ -137,7 +137,8 @@ function listInventedRemovals({ twist, manifests: [accepted], theirs, findings }
 
 /** The controller of a workload makes a new revision exactly if the pod template has changed. */
 export function listWrongRestarts({ theirs, result, refusal, findings }: History): readonly string[] {
-  if (refusal !== undefined || findings.rows === undefined) return [];
+  if (refusal !== undefined || findings.rows === undefined || findings.printedPlan.includes("pods may restart"))
+    return [];
   const [before, after] = [theirs, result].map((object) => readPrintedPath(object, ".spec.template"));
   const rollsOut =
     ["Deployment", "StatefulSet", "DaemonSet"].includes(result.kind) &&

@@ -78,6 +78,8 @@ export interface ChangeExtent {
   readonly fields: number;
   /** Whether the apply changes the pod template, so that the workload's controller replaces the pods. */
   readonly rollsOut: boolean;
+  /** Whether it does so unless admission puts the live values back. */
+  readonly mayRollOut: boolean;
 }
 
 /**
@@ -108,18 +110,14 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
   const changedPaths = [...listLeafPaths(added), ...listLeafPaths(modified), ...lostPaths].filter(
     (path) => !refilled.has(printPath(path)),
   );
-  const triggersRollout =
-    rollsOutTemplateChanges(prediction.result.object) &&
-    changedPaths.some(
-      (path) =>
-        isAtOrBelow(path, podTemplatePath) &&
-        !respelled.has(printPath(path)) &&
-        !mayDifferByAdmission(snapshot, path) &&
-        !mayKeepLiveValue(snapshot, path),
-    );
+  const templatePaths = (rollsOutTemplateChanges(prediction.result.object) ? changedPaths : []).filter(
+    (path) =>
+      isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)) && !mayKeepLiveValue(snapshot, path),
+  );
+  const rollsOut = templatePaths.some((path) => !mayDifferByAdmission(snapshot, path));
   // A client-side apply rewrites its annotation with every change, which the user does not count as a field.
   const countedPaths = changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath));
-  return { fields: countedPaths.length, rollsOut: triggersRollout };
+  return { fields: countedPaths.length, rollsOut, mayRollOut: !rollsOut && templatePaths.length > 0 };
 });
 
 /** Leaves out the removed fields that the server sets to the same default again, which no diff shows. */

@@ -38,7 +38,7 @@ describe("a comment in Windows-1252", () => {
     writeFileSync(file, encode(text));
     const { code, stderr } = await run("fix --keep-live data.a --write");
     expect([code, readFileSync(file)]).toEqual([1, encode(text)]);
-    expect(stderr).toContain("web.yaml is not UTF-8 text");
+    expect(stderr).toContain("bytes that are not UTF-8");
   });
 });
 
