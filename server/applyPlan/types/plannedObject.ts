@@ -117,6 +117,8 @@ export interface ObjectOutcome {
   readonly rows?: readonly PlanRow[] | undefined;
   /** Whether the apply changes the pod template. An apply that conflicts counts as forced. */
   readonly restartsPods?: true;
+  /** Set if the update restarts the pods unless admission puts the live values back. */
+  readonly mayRestartPods?: true;
   /** The reasons why the real result may differ from the predicted `action`. Each becomes a gap of the plan. */
   readonly caveats: readonly NotCheckedReason[];
   readonly applier: Applier;

@@ -131,7 +131,8 @@ function toChangedObject(
   // Telling the user's lines from the chart's would take another rendering, so only a pure upgrade has lines folded.
   const isWhole = hasOnlyOwnChanges || plan.chart?.hasSameValues !== true;
   const rows = [...reportedRows, ...otherRows].map((row) => ({ ...row, isWhole }));
-  return { kind, name, remark, restartsPods, hasOnlyOwnChanges, mayHaveOwnChanges, rows };
+  const doubt = planned.mayRestartPods && planned.action === "update" && isApplied ? "pods may restart" : undefined;
+  return { kind, name, remark: remark ?? doubt, restartsPods, hasOnlyOwnChanges, mayHaveOwnChanges, rows };
 }
 
 /** The labels also tell of a subchart, and of a release whose last revision was not read. */

@@ -45,7 +45,12 @@ export function judgeForbiddenWrites(
   // The character stands for bytes of another encoding, which would be lost in saving the file.
   const undecoded = written.find(({ text }) => text.includes("\ufffd"));
   if (undecoded !== undefined)
-    return [{ hazard: "forbiddenFile", text: `${basename(undecoded.path)} is not UTF-8 text. Save it as UTF-8 first` }];
+    return [
+      {
+        hazard: "forbiddenFile",
+        text: `${basename(undecoded.path)} has U+FFFD, which stands for bytes that are not UTF-8. Correct it, and save the file as UTF-8`,
+      },
+    ];
   // A patch or a chart's value may repeat much more than the value that changes, so the whole texts are searched.
   const privateInputs = renderings.flatMap((rendering) => rendering.privateInputs ?? []);
   const publicFiles = written.filter(({ path }) => !privateInputs.some(({ file }) => file === path));
