@@ -122,15 +122,20 @@ function describeChangeStatus(
   changes: Changes,
   activeFile?: string,
 ): StatusBarState | undefined {
-  const [first, ...others] = plans
-    .map((plan) => describeUnitStatus(plan, changes, activeFile))
-    .sort((a, b) => rankIcon(a) - rankIcon(b));
-  if (first === undefined) return undefined;
-  const further = others.filter(({ icon }) => icon !== "unchanged");
+  const [leading, ...others] = plans
+    .map((plan) => ({
+      status: describeUnitStatus(plan, changes, activeFile),
+      fails: getVerdict([plan]).outcome === "fail",
+    }))
+    // A unit that loses data has that icon even if it fails too.
+    .sort((a, b) => rankIcon(a.status) - rankIcon(b.status) || Number(b.fails) - Number(a.fails));
+  if (leading === undefined) return undefined;
+  const first = leading.status;
+  const further = others.map(({ status }) => status).filter(({ icon }) => icon !== "unchanged");
   const changingCount = further.filter(({ icon }) => icon === "fails" || icon === "changes").length;
   const uncheckedCount = first.icon === "changes" ? further.length - changingCount : 0;
   const textParts = [first.text];
-  const failingCount = further.filter(({ icon }) => icon === "fails").length;
+  const failingCount = others.filter(({ fails }) => fails).length;
   if (first.icon !== "dataLoss" && changingCount > 0) textParts.push(`${changingCount} more`);
   else if (failingCount > 0) textParts.push(`${failingCount} will fail`);
   if (uncheckedCount > 0) textParts.push(`${uncheckedCount} not checked`);

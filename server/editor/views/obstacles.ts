@@ -46,7 +46,14 @@ export function applyObstacleToLenses(
   // A unit that does not build has no objects, so show a single lens: in place of the first lens, or else at the top of
   // the file.
   if (obstacle.kind === "build") return [replace(lenses[0] ?? { range: { start: 0, end: 0 } })];
-  return lenses.map((lens) => (isHarmful(lens) ? lens : replace(lens)));
+  // Several units can have a lens in the same place, and one obstacle stops them all.
+  const replacedStarts = new Set<number>();
+  return lenses.flatMap((lens) => {
+    if (isHarmful(lens)) return [lens];
+    if (replacedStarts.has(lens.range.start)) return [];
+    replacedStarts.add(lens.range.start);
+    return [replace(lens)];
+  });
 }
 
 /**

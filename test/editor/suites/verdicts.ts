@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
-import { agreeToConnect, open, showTooltip, statusItem, workspaceFile } from "./editor.ts";
-import { click, picture, setRelayFrozen, shows, showsInWebView, standsStill, statusBar, textsOf } from "./page.ts";
+import { agreeToConnect, open, statusItem, workspaceFile } from "./editor.ts";
+import { click, picture, setRelayFrozen, shows, showsInWebView, standsStill, statusBar } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -62,10 +62,13 @@ export const run: () => Promise<void> = suite({
 
   "a loss of data does not hide the conflict": async () => {
     await open("shop/values.yaml");
-    await vscode.workspace.fs.delete(workspaceFile("shop/templates/claim.yaml"));
+    const claimFile = workspaceFile("shop/templates/claim.yaml");
+    const claim = await vscode.workspace.fs.readFile(claimFile);
+    await vscode.workspace.fs.delete(claimFile);
     await vscode.commands.executeCommand("fieldOwnership.showChanges");
-    await showTooltip("data loss", "1 apply conflict");
+    await eventually("both in the status", async () => /1 apply conflict.*data loss/.test(await statusBar()));
     await picture("loss-and-conflict");
+    await vscode.workspace.fs.writeFile(claimFile, claim);
   },
 
   "a fix edits an untitled tab": async () => {
@@ -77,10 +80,7 @@ export const run: () => Promise<void> = suite({
     await shows(lens, "Take theirs");
     await standsStill();
     await click(lens, "Take theirs");
-    await eventually("the edit", async () => {
-      const isEdited = document.getText().includes("level: debug");
-      return isEdited || (await textsOf(".tab")).some((tab) => tab.includes("Review"));
-    });
+    await eventually("the edit", async () => document.getText().includes("level: debug"));
     await picture("untitled");
   },
 

@@ -32,7 +32,7 @@ const savedObjects = { settings: { live: { files: ["live/*.json"] }, cluster: { 
 
 beforeEach(() => void vi.stubEnv("PATH", [pathWithHelm(), process.env.PATH].join(path.delimiter)));
 
-test("a loss of data does not hide a conflict", async () => {
+test.each([[["shop"]], [["prod", "shop"]]])("a loss of data in %j does not hide a conflict", async (namespaces) => {
   const claim = {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -41,12 +41,17 @@ test("a loss of data does not hide a conflict", async () => {
   };
   const entry = { manager: "helm", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1" };
   const managedFields = [{ ...entry, fieldsV1: { "f:spec": {} } }];
-  const liveClaim = { ...claim, metadata: { ...releaseMetadata, name: "data", namespace: "shop", managedFields } };
+  const liveClaims = namespaces.map((namespace) => {
+    const annotations = { ...releaseMetadata.annotations, "meta.helm.sh/release-namespace": namespace };
+    const metadata = { ...releaseMetadata, annotations, name: "data", namespace, managedFields };
+    return [`live/claim-${namespace}.json`, JSON.stringify({ ...claim, metadata })];
+  });
   const files = {
     ...chart,
     "app/templates/claim.yaml": JSON.stringify(claim),
     "live/web.json": JSON.stringify(scaled),
-    "live/claim.json": JSON.stringify(liveClaim),
+    ...Object.fromEntries(liveClaims),
+    ".field-ownership.yaml": `paths:\n${namespaces.map(printRelease).join("")}`,
   };
   const workspace = await editRepository(repositoryWith(files), savedObjects);
   await workspace.open(values);
