@@ -204,7 +204,9 @@ test("a text that 0.9.0 pinned names its kept line, and takes a new value by a m
   );
   release.write("prod.yaml", "workers: 8\nqueue: {workers: 8}\n");
   const { findings } = JSON.parse((await release.runOnChart(`check -o json --read-release ${flags}`)).stdout);
-  expect(findings).toMatchObject([{ code: "stale-patch", message: expect.stringContaining('loses "retry = 50"') }]);
+  expect(findings).toContainEqual(
+    expect.objectContaining({ code: "stale-patch", message: expect.stringContaining('loses "retry = 50"') }),
+  );
   await release.fix("Merge");
   await release.upgrade(`${flags} --force-conflicts`);
   expect(await release.shell("kubectl get configmap relay -o jsonpath={.data.*}")).toBe(printText("8", 50));

@@ -3,11 +3,12 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { getFieldName, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
-import { listAt, type Value, type ValueList } from "../../../../shared/fieldpath/value.ts";
+import { isMap, listAt, type Value, type ValueList } from "../../../../shared/fieldpath/value.ts";
 import {
   podTemplatePath,
   rollsOutTemplateChanges,
 } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
+import { isStoredAs } from "../../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { type FieldChange, hasLiveValue, listItemKeys, onlyAddsTo } from "../../../checks/resolutions/public.ts";
@@ -141,13 +142,16 @@ function printsWantedFlags({ unit, snapshot, field }: PendingChange, editedObjec
  * Whether the edited object has the wanted value. A list that is addressed by index is compared as a whole, since an
  * edit may shift its items.
  */
-function hasWantedValue({ snapshot, field, fixedObject }: PendingChange, editedObject: Value): boolean {
+function hasWantedValue({ snapshot, field, object, fixedObject }: PendingChange, editedObject: Value): boolean {
   const { type } = snapshot.kind;
   const indexDepth = field.path.findIndex(({ kind }) => kind === "index");
   const path = indexDepth < 0 ? field.path : field.path.slice(0, indexDepth);
   const live = valueAtPath(fixedObject, path, type);
   const isEmptied = indexDepth >= 0 && live === undefined && hasLiveValue(editedObject, { path, live: [] }, type);
-  return isEmptied || hasLiveValue(editedObject, { path, live }, type);
+  if (isEmptied || hasLiveValue(editedObject, { path, live }, type)) return true;
+  // A template may leave a default of a new item to the server, such as a port's protocol.
+  const added = valueAtPath(object.value, path, type) === undefined ? valueAtPath(editedObject, path, type) : undefined;
+  return isMap(added) && live !== undefined && isStoredAs(snapshot, path, added, live);
 }
 
 /** The innermost list around the field whose items the edit puts in another order than they are wanted in. */

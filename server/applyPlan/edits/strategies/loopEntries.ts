@@ -20,9 +20,11 @@ export function listEntryEdits(values: Value, object: Value, hunk: Hunk): readon
   const { kind, items, file: rendered, live: wanted } = hunk;
   const keys = toHunkKeys(hunk);
   if (kind === "order") return [];
-  if (rendered !== undefined && wanted !== undefined)
-    return isCollection(wanted) ? [] : listScalarEdits(values, rendered, wanted, items);
   const key = keys.at(-1) ?? "";
+  if (rendered !== undefined && wanted !== undefined)
+    return isCollection(wanted)
+      ? []
+      : [...listScalarEdits(values, rendered, wanted, items), ...addOptionalField(values, key, wanted, items)];
   const outerItems = kind === "item" ? items.slice(0, -1) : items;
   // A map's entry counts as an item with its key in it.
   const toItem = (name: string | number, value: Value): Value => (typeof name === "string" ? [name, value] : value);
@@ -38,17 +40,25 @@ export function listEntryEdits(values: Value, object: Value, hunk: Hunk): readon
       .map((item) => ({ item, offset: 1 })),
     ...siblings.slice(position).map((item) => ({ item, offset: 0 })),
   ];
-  // An item that lacks an optional field has an entry that lacks it too, most likely under the same name.
-  const asOptionalField = (typeof key === "string" ? findEntries(values, items.at(-1) ?? null, items) : [])
-    .filter(({ value }) => isMap(value))
-    .slice(0, 1)
-    .map((entry) => withValueAtKeyPath(values, [...entry.keys, key], wanted));
   const asSibling = models
     .map(({ item, offset }) => ({ item, offset, entries: findEntries(values, item, outerItems) }))
     .flatMap(({ item, offset, entries }) => entries.slice(0, 2).map((entry) => ({ item, offset, entry })))
     .toSorted((a, b) => b.entry.share - a.entry.share)
     .flatMap(({ item, offset, entry }) => addSibling(values, entry, offset, item, toItem(key, wanted)) ?? []);
-  return [...asOptionalField, ...asSibling];
+  return [...addOptionalField(values, key, wanted, items), ...asSibling];
+}
+
+/** A field that an item lacks, or has from a default, is most likely set by the key of the same name in its entry. */
+function addOptionalField(
+  values: Value,
+  key: string | number,
+  wanted: Value,
+  items: readonly Value[],
+): readonly Value[] {
+  return (typeof key === "string" ? findEntries(values, items.at(-1) ?? null, items) : [])
+    .filter(({ value }) => isMap(value))
+    .slice(0, 1)
+    .map((entry) => withValueAtKeyPath(values, [...entry.keys, key], wanted));
 }
 
 export function toHunkKeys({ path }: Hunk): KeyPath {

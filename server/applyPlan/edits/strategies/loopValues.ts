@@ -93,10 +93,9 @@ async function findLoopEdits(
     yield* guessFirstEntries(values, rendered, hunk, loops, render);
   }
 
-  async function endDifference(): Promise<boolean> {
-    const [hunk] = listHunks({ file: rendered, live: wanted }).filter(({ kind }) => kind !== "order");
+  async function endDifference(hunk: Hunk): Promise<boolean> {
     // Charts often pass a value to `tpl`, and a live value must never become template code.
-    if (hunk === undefined || someString(hunk.live ?? null, (text) => text.includes("{{"))) return false;
+    if (someString(hunk.live ?? null, (text) => text.includes("{{"))) return false;
     for await (const guess of listGuesses(hunk)) {
       const result = await render(guess);
       if (result === undefined || countDifferences(result, wanted) >= countDifferences(rendered, wanted)) continue;
@@ -107,15 +106,25 @@ async function findLoopEdits(
     return false;
   }
 
-  while (countDifferences(rendered, wanted) > 0) if (!(await endDifference())) return [];
-  return write(values);
+  // A difference that stays may be a default, such as a port's protocol, so the judge decides about the result.
+  for (let stayingCount = 0; remainingGuesses > 0; ) {
+    const hunk = listHunks({ file: rendered, live: wanted }).filter(({ kind }) => kind !== "order")[stayingCount];
+    if (hunk === undefined) break;
+    if (await endDifference(hunk)) continue;
+    if (values === original) return [];
+    stayingCount++;
+  }
+  return values === original ? [] : write(values);
 }
 
-/** The values as the templates see them. */
+/** The values as the templates see them. An empty map overrides nothing, but tells that a loop runs over a map. */
 function mergeValues({ defaults, given, passed }: ValuesProbe): Value {
-  return [...defaults.values(), ...given, ...passed]
-    .filter(({ value }) => !isMap(value))
-    .reduce<Value>((all, { keys, value }) => withValueAtKeyPath(all, keys, value), new Map());
+  const values = [...defaults.values(), ...given, ...passed];
+  const emptyMaps = values.filter(({ value }) => isMap(value) && value.size === 0);
+  return [...emptyMaps, ...values.filter(({ value }) => !isMap(value))].reduce<Value>(
+    (all, { keys, value }) => withValueAtKeyPath(all, keys, value),
+    new Map(),
+  );
 }
 
 /** Helm replaces a list, so a copy in a later values file would hide the next edit of the file that has it. */

@@ -6,7 +6,7 @@
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
 import { rewordFinding, selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
@@ -234,8 +234,15 @@ function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
     change !== undefined &&
     category !== "bookkeeping" &&
     ![field, ...leftovers].some((own) => isAtOrBelow(path, own.path));
+  // The loss of another item of the list looks like a result of the choice, even if the apply has it anyway.
+  const isLostSibling = ({ change, path }: Consequence): boolean =>
+    change?.after === undefined &&
+    path.at(-1)?.kind !== "field" &&
+    equalPaths(path.slice(0, -1), field.path.slice(0, -1));
   return preview.effects.some(({ consequences, incidental }) =>
-    consequences.some((one) => one.isDestructive || (isFurtherChange(one) && !incidental?.has(one))),
+    consequences.some(
+      (one) => one.isDestructive || (isFurtherChange(one) && (!incidental?.has(one) || isLostSibling(one))),
+    ),
   );
 }
 
