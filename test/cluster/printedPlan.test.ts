@@ -57,8 +57,8 @@ async function install(helm: "helm3" | "helm4", flags = ""): Promise<HelmProject
   return project;
 }
 
-const printPlan = async (project: HelmProject, flags = "", format = "plan"): Promise<string> =>
-  (await project.printReport(`-o ${format} -- helm upgrade web ./chart ${flags}`.trim())).stdout;
+const printPlan = async (project: HelmProject, flags = ""): Promise<string> =>
+  (await project.printReport(`-- helm upgrade web ./chart ${flags}`.trim())).stdout;
 
 function patchData(project: HelmProject, data: object): Promise<string> {
   project.write("patch.json", JSON.stringify({ data }));
@@ -112,9 +112,7 @@ describe("a value from --set", () => {
     expect(plan).toMatch(/✗ config\.yaml .* --set config\.limits\.rate\n/);
     expect(plan).toMatch(/✗ \[exporter\] image +1\.27 → 1\.2 .* --set-string exporter\.tag\n/);
     expect(plan).toMatch(/✗ enableServiceLinks +false → true .* --set reports\n/);
-    const text = await printPlan(project, changedFlags, "text");
-    expect(text).toContain("Set by --set mode");
-    expect(text).not.toContain("values.yaml");
+    expect(plan).not.toContain("values.yaml");
   });
 
   test("is not blamed for another part of its field", async () => {

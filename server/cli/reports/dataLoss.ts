@@ -16,6 +16,6 @@ export function adviseOnAcceptingLoss(
   { failsOnLoss }: Pick<PlanRun, "failsOnLoss">,
 ): string | undefined {
   return failsOnLoss && losesData(finding) && finding.severity !== "error"
-    ? `If that is meant, pass --fail-on error, or ignore ${finding.code} in .field-ownership.yaml`
+    ? `If the loss is meant, pass --fail-on error, or ignore ${finding.code} in .field-ownership.yaml`
     : undefined;
 }

@@ -98,6 +98,7 @@ function predictHelmHook({ key, manifest, liveObject, method, release, dataKinds
     finding: {
       ...finding,
       verdict: "losesData",
+      lostObjects: [key],
       detail,
       advice: "Back it up first, or keep it out of the upgrade's hooks",
     },

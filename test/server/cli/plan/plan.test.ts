@@ -158,7 +158,7 @@ describe("a change", () => {
           To keep it: undo this, annotate it with "kustomize.toolkit.fluxcd.io/prune:
           disabled", let Flux apply that, then remove it. Flux then no longer updates
           it
-          If that is meant, pass --fail-on error, or ignore removes-object in
+          If the loss is meant, pass --fail-on error, or ignore removes-object in
           .field-ownership.yaml
       ! Apply will delete ConfigMap shop/old: it is no longer part of Kustomization
         app
