@@ -87,7 +87,7 @@ async function deployByFlux({ cluster, programs, repository, namespace }: Place)
   return "-R -f apps";
 }
 
-/** The real Helm installs the release, and the HelmRelease gets the status that helm-controller would leave. */
+/** The real Helm installs the release. The labels and the status are those that helm-controller would leave. */
 async function deployByHelmRelease(place: Place): Promise<string> {
   const { cluster, repository, namespace } = place;
   const sourceRef = { kind: "GitRepository", name: "flux-system" };
@@ -99,6 +99,15 @@ async function deployByHelmRelease(place: Place): Promise<string> {
   };
   repository.write("flux/shop.yaml", JSON.stringify(release, undefined, 2));
   await deployChart(place, "helm3");
+  const labels = { "helm.toolkit.fluxcd.io/name": "shop", "helm.toolkit.fluxcd.io/namespace": namespace };
+  for (const resource of ["configmaps/settings", "persistentvolumeclaims/uploads"])
+    await cluster.must({
+      method: "PATCH",
+      path: `/api/v1/namespaces/${namespace}/${resource}`,
+      contentType: "application/merge-patch+json",
+      body: { metadata: { labels } },
+      manager: "helm-controller",
+    });
   const ids = ["settings__ConfigMap", "uploads__PersistentVolumeClaim"];
   const status = {
     storageNamespace: namespace,
