@@ -29,11 +29,14 @@ const switchPattern =
 const measurePattern =
   /^(?:\d{1,6}(?:\.\d{1,3})?(?: ?(?:[kKMGT]i?[Bb]?|%|[nuµm]?s|[mhdwy]|(?:sec|second|min|minute|hour|day|week)s?))){1,3}$|^PT?(?:\d{1,4}[DHMS]T?){1,4}$/;
 
+const timePattern = /^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:\d\d)$/;
+
 export function isSettingValue(secrecy: Secrecy, text: string): boolean {
   if (!suggestsSecret(secrecy) || isHarmless(text)) return true;
   const value = unquote(text.trim());
   if (secrecy === "password" || value.length > maxSettingLength) return false;
-  if (switchPattern.test(value) || measurePattern.test(value) || isAddress(value)) return true;
+  if (switchPattern.test(value) || measurePattern.test(value) || timePattern.test(value) || isAddress(value))
+    return true;
   if (/^-?\d+(?:\.\d+)?$/.test(value)) return isAmount(value, namesSecret(secrecy) ? 3 : 5);
   if (namesSecret(secrecy) || loginPattern.test(value) || !isReadable(value)) return false;
   return secrecy === "related" || structurePattern.test(value);

@@ -10,7 +10,7 @@ import { createPartSearch, createSourceRedactor } from "../../../shared/masking/
 import { maskLine } from "../../../shared/masking/tokens.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { hiddenValueWarning } from "../../checks/resolutions/public.ts";
-import type { Consequence } from "../../checks/rules/public.ts";
+import { type Consequence, describeDifference } from "../../checks/rules/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { withRedactor } from "../edits/judge/approve.ts";
 import type { Approved, FileEdits } from "../types/change.ts";
@@ -90,14 +90,18 @@ export function hideConsequence(masking: Masking, consequence: Consequence, sear
   const { path, change, text } = consequence;
   const { before, after } = change ?? {};
   const texts = { written: masking.written.list(after, path), live: masking.live.list(before, path) };
-  const redacted = { ...consequence, text: createSentenceRedactor(texts, searchOthers)(text) };
-  if (texts.written.length + texts.live.length === 0) return redacted;
+  const redact = createSentenceRedactor(texts, searchOthers);
+  if (texts.written.length + texts.live.length === 0) return { ...consequence, text: redact(text) };
+  const masked = {
+    before: before === undefined ? undefined : masking.live.mask(before, path),
+    after: after === undefined ? undefined : masking.written.mask(after, path, searchKeptLines(masking, before)),
+  };
+  // A plain difference is worded again from the masked values, so that the settings beside a secret stay readable.
+  const isPlainDifference = text === describeDifference({ path, before, after });
   return {
-    ...redacted,
-    change: {
-      before: before === undefined ? undefined : masking.live.mask(before, path),
-      after: after === undefined ? undefined : masking.written.mask(after, path, searchKeptLines(masking, before)),
-    },
+    ...consequence,
+    change: masked,
+    text: isPlainDifference ? describeDifference({ path, ...masked }) : redact(text),
   };
 }
 

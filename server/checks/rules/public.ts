@@ -29,6 +29,7 @@ export { isSecretData } from "./advice/secrets.ts";
 export { createFindingUnlessSuppressed, doesAnyRuleReportFailure } from "./check.ts";
 export { findCommandHarm, findMigrationHarm } from "./commands/harm.ts";
 export { type Consequence, listConsequences } from "./consequences/consequences.ts";
+export { describeDifference } from "./consequences/differenceText.ts";
 export { applyFails } from "./deployment/applyFails.ts";
 export { buildFails } from "./deployment/buildFails.ts";
 export { deferredApply } from "./deployment/deferredApply.ts";

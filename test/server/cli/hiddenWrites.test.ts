@@ -59,10 +59,19 @@ describe.each([
   });
 });
 
+test("a choice names the settings that it changes beside a password", async () => {
+  const print = (count: number, word: string, owner = ""): string =>
+    `data:\n  app.ini: | ${owner}\n    search.query.boolean.maximum_clause_count = ${count}\n    a = b\n    password = ${word}\n`;
+  const { run } = setUp(`kind: ConfigMap\n${print(4096, "mine-Pw-1")}`, print(1024, password, hand));
+  const { stdout } = await run("resolve -o json");
+  expect(stdout).toMatch(/line 1 from [^;]*1024[^;]* to [^;]*4096/);
+  expect(stdout).not.toMatch(/planted|mine-Pw/);
+});
+
 test("a password that the file has already does not stop an edit of its item", async () => {
   const print = (host: string): string => `        args: ['--db=pg://app:${password}@${host}']`;
   const { run, read } = setUpPod(`${print("old")}\n`, `${print("new")} ${hand}\n`);
-  await run("fix --keep-live --write");
+  await run("fix --keep-live args --write");
   expect(read()).toContain(`${password}@new`);
 });
 
@@ -75,7 +84,7 @@ test("a list whose only change is hidden is left to the user", async () => {
 });
 
 describe.each([
-  ["changed", "        env:\n        - name: API_KEY\n          value: '#{KEY}#'\n"],
+  ["changed", "        env:\n        - name: API_KEY\n          value: an-older-key\n"],
   ["added", ""],
 ])("a variable that was %s", (_, mine) => {
   const theirs = `        env:

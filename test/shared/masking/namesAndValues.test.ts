@@ -91,7 +91,7 @@ test.each(
   SSL_PASSTHROUGH=on proxy_pass=http://backend-blue:8080 fastcgi_pass=127.0.0.1:9000 CERT_RENEW_BEFORE=720h
   default-ssl-certificate=ingress/wildcard PRIVATE_NETWORK=10.0.0.0/8 LICENSE_SERVER=licenses.example.com:27000
   auth.type=ldap auth.database=orders auth.username=ann auth.roles=Editor auth.fallback=anonymous auth.admins=ann,bob
-  UPSTREAM=auth.example.com:8443
+  UPSTREAM=auth.example.com:8443 CERT_NOT_AFTER=2051-09-27T00:00:00Z
   DSN=postgres://db:5432/shop CREDENTIALS_PROVIDER=environment DB_PASSWORD=\${db-password} DB_PASSWORD=$DB_ROOT_PASSWORD`),
 )("the setting %s is shown", (setting) => {
   const [name = "", value = ""] = setting.split(/=(.*)/);
