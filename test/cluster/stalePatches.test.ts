@@ -107,7 +107,7 @@ test("positional patches that 0.7.0 wrote are still applied and understood", { t
   expect(await release.shell(readRules)).toBe("configmaps=get delete;");
   expect(await release.shell("kubectl set env deploy/worker --list")).toContain("TZ=slow\nMODE=fast");
   await release.pack({ "all.yaml": printChart("LANG", "TZ", "MODE") });
-  expect((await release.check()).stdout).toMatch(/patches.yaml:.* has moved from position 1 to 2/);
+  expect((await release.check()).stdout).toMatch(/ has moved from position 1 to 2.*\n.*patches.yaml:/);
 });
 
 test("a keyed patch that 0.8.0 wrote is still applied and understood", { timeout }, async () => {
@@ -122,7 +122,7 @@ test("a keyed patch that 0.8.0 wrote is still applied and understood", { timeout
   expect(await release.shell(readRules)).toBe("configmaps=get delete;");
   expect(await release.shell("kubectl set env deploy/worker --list")).toContain("MODE=fast");
   await release.pack({ "all.yaml": printChart("TZ", "MODE").replaceAll("slow", "steady") });
-  expect((await release.check()).stdout).toMatch(/patches.yaml:.* a change of the chart .* does not arrive/);
+  expect((await release.check()).stdout).toMatch(/ a change of the chart .* does not arrive.*\n.*patches.yaml:/);
 });
 
 describe("a new first item", () => {
@@ -218,7 +218,7 @@ test("a patch whose object is renamed matches nothing", { timeout }, async () =>
   await release.pack({ "all.yaml": printSettings("web-settings") });
   expect((await release.check()).stdout).toContain("This patch matches nothing: the chart renders no ConfigMap web");
   await release.fix("Drop the patch");
-  expect((await release.check()).stdout).not.toContain("stale-patch");
+  expect((await release.check()).stdout).not.toContain("This patch");
 });
 
 test("a patch says whose change it keeps, and is never chosen unasked", { timeout }, async () => {

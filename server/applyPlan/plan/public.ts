@@ -63,6 +63,7 @@ export {
   describeObjectVerdict,
   describeReservations,
   describeSummary,
+  describeUnexpectedVerdict,
   describeUnit,
   explainUncheckedObject,
   getPlaceName,
