@@ -51,6 +51,11 @@ function countCommonEnd(text: string, other: string): number {
   return count;
 }
 
+/** A cheap check that rules out most texts. */
+export function mayHaveMarker(text: string): boolean {
+  return /[^\w\s"'/.:=-]|_|[A-Z]{3}|::|==/.test(text);
+}
+
 /** Whether a name was replaced by a value. Quotes, paths and flags have punctuation too, and are values. */
 export function isFilledMarker({ written, applied }: DifferingRun): boolean {
   return isMarkedName(written) && !isMarkedName(applied);

@@ -169,7 +169,7 @@ export function requestHistory(snapshots: readonly Snapshot[]): HistoryRequest |
 
 function requestObjectHistory(snapshot: Snapshot): HistoryRequest {
   const { record, files } = findBase(snapshot);
-  const hasWholeRecord = record !== undefined && !hasLookedUpPart(snapshot, []);
+  const hasWholeRecord = record !== undefined && !hasLookedUpPart(snapshot, []) && !hasTracedMarker(snapshot);
   const request = hasWholeRecord ? { versions: [], origins: [] } : files.request;
   // The recent commits are read after the search for the base. They show what was removed before the last apply.
   if (request.versions.length > 0) return request;

@@ -212,3 +212,26 @@ test("a line with a script's variable can be deleted, and one with a marker is n
   expect(await takeTheirs("cd $HOME\\nrm $CACHE\\nstart\\n", "cd $HOME\\nstart\\n")).not.toContain("CACHE");
   expect(await takeTheirs("login @USER@\\nstart 1\\n", "login ann\\nstart 2\\n")).toContain("@USER@");
 });
+
+describe("a word that looks like any other", () => {
+  const mine = "image: app:1\nargs: [--zone=somewhere, --workers=2]\n";
+  const applied = {
+    spec: { template: { spec: { containers: [{ name: "app", args: ["--zone=west", "--workers=2"] }] } } },
+  };
+  const annotation = `metadata:\n  name: web\n  annotations:\n    kubectl.kubernetes.io/last-applied-configuration: '${JSON.stringify(applied)}' # @ci\n`;
+  const live = toLive("image: app:1 # @ci\nargs: [--zone=west, --workers=8] # @kubectl-patch=Update\n")
+    .replace("metadata:\n  name: web\n", annotation)
+    .replaceAll("@ci", "@kubectl-client-side-apply=Update");
+
+  test("is kept by Merge, and not replaced by Take theirs", async () => {
+    const { root, read, text } = setUp(printDeployment(mine), live);
+    const choose = (intent: string) =>
+      cli(`resolve --choose args=${intent} --write -f web.yaml --live live.json --apply-with client-side`, {
+        cwd: root,
+      });
+    expect((await choose("take-theirs")).stderr).toContain("a text that they did not change");
+    expect(read()).toBe(text);
+    await choose("merge");
+    expect(read()).toContain("args: [--zone=somewhere, --workers=8]");
+  });
+});

@@ -245,6 +245,10 @@ function findRevisionBase(snapshot: Snapshot, path: FieldPath): ProvenBase | und
   // applier's own may be a colleague's.
   const others = isOnlyAppliers(snapshot, path) ? [...revision.earlier, ...revision.later] : revision.later;
   if (others.some(isAsWritten)) return undefined;
+  // The value may be another manager's from before the write, in a field that the user has added since.
+  const isStillOthers =
+    isSameValue(snapshot, path, value, readLiveValue(snapshot, path)) && !isOnlyAppliers(snapshot, path);
+  if (value !== null && (isStillOthers || listValuesAtLastWrite(snapshot, path).includes(null))) return undefined;
   return value === null || isOwnedAsWhole(value, typeAtPath(snapshot.kind.type, path)) || !isCollection(value)
     ? { ...base, value }
     : undefined;

@@ -25,6 +25,7 @@ import {
   listConstantNames,
   listMarkedNames,
   listReplacements,
+  mayHaveMarker,
   pairChangedLines,
 } from "../../../manifest/markerLines.ts";
 import { withoutKeyPath } from "../../../manifest/setValue.ts";
@@ -79,7 +80,7 @@ function traceFields(trace: Trace, path: FieldPath, written: Value | undefined, 
   const type = typeAtPath(trace.snapshot.kind.type, path);
   const items = isList(applied) ? listValueChildren(applied, type) : [];
   if (!isList(written) || !isList(applied) || items[0]?.element.kind !== "key") {
-    if (isTooLargeToMerge(written)) return applied;
+    if (isTooLargeToMerge(written) || !someString(written, mayHaveMarker)) return applied;
     if (!trace.isApplied(path)) addPossibleMarkers(trace, listScalarTexts(written).flatMap(listMarkedNames));
     return traceValue(trace, path, written, applied);
   }
@@ -141,11 +142,13 @@ function traceLine(trace: Trace, path: FieldPath, written: string, applied: stri
 }
 
 function addPossibleMarkers({ snapshot, possible }: Trace, markers: readonly string[]): void {
-  for (const marker of markers.slice(0, Math.max(maxMarkers - possible.size, 0))) {
-    // Kubernetes itself expands `$(NAME)` for a variable that the object declares.
-    const isExpanded = marker.startsWith("$(") && someString(snapshot.object.value, (name) => marker === `$(${name})`);
-    if (!isExpanded) possible.add(marker);
-  }
+  for (const marker of markers.slice(0, Math.max(maxMarkers - possible.size, 0)))
+    if (!isExpandedByKubernetes(snapshot, marker)) possible.add(marker);
+}
+
+/** Whether the text is `$(NAME)` for a variable that the object declares. */
+function isExpandedByKubernetes({ object }: Snapshot, text: string): boolean {
+  return text.startsWith("$(") && someString(object.value, (name) => text === `$(${name})`);
 }
 
 function isMarker(snapshot: Snapshot, path: FieldPath, replacement: DifferingRun, isNoText: boolean): boolean {
@@ -154,6 +157,8 @@ function isMarker(snapshot: Snapshot, path: FieldPath, replacement: DifferingRun
   const valuesAtLastWrite = listValuesAtLastWrite(snapshot, path);
   // The files had it when they were applied, and it did not arrive.
   if (valuesAtLastWrite.length > 0 && valuesAtLastWrite.every(hasMarker)) return true;
+  // A chart's new version changes many texts, and no version of the user's files shows that.
+  if (snapshot.policy?.release !== undefined || isExpandedByKubernetes(snapshot, replacement.written)) return false;
   const hadAppliedText = (value: Value): boolean =>
     String(value) === replacement.applied || someString(value, (text) => text.includes(replacement.applied));
   const isEdit = listKnownValues(snapshot, path).some((value) => !hasMarker(value) && hadAppliedText(value));

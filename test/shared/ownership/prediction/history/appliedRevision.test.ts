@@ -15,11 +15,13 @@ spec:
     spec:
       hostname: owned
       subdomain: mine
+      priorityClassName: mine
 //- live age=3h
 spec:
   template:
     spec:
       hostname: owned # @ci
+      priorityClassName: theirs # @kubectl-edit=Update
 `).snapshots;
 
 /** Seconds after the write, or undefined for a rollback; the value that the applier owns; and the removed one. */
@@ -29,7 +31,7 @@ function withRevisions(steps: readonly Step[]): Snapshot {
   const writtenAt = findLastWrite(snapshot)?.latest ?? expect.unreachable();
   const revisions = steps.map(([seconds, hostname, subdomain], index) => ({
     revision: index + 1,
-    template: fromPlainJson({ spec: { hostname, ...(subdomain && { subdomain }) } }),
+    template: fromPlainJson({ spec: { hostname, priorityClassName: "theirs", ...(subdomain && { subdomain }) } }),
     startedAt: seconds === undefined ? undefined : new Date(writtenAt + seconds * 1_000).toISOString(),
   }));
   return { ...snapshot, revisions: revisions.toReversed() };
@@ -107,4 +109,9 @@ test("it shows whether a missing field was applied", () => {
 
 test("it proves nothing if a later one had the file's value, which an apply may have adopted without a trace", () => {
   expect(findSubdomainBase([0, "owned"], [60, "owned", "mine"], [90, "owned"]).kind).toBe("unproven");
+});
+
+test("a value that another manager had set before the write is not taken for the applier's", () => {
+  const path = fieldPath("spec", "template", "spec", "priorityClassName");
+  expect(findFieldBase(withRevisions([[0, "owned"]]), path).kind).toBe("unproven");
 });
