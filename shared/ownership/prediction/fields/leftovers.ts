@@ -280,9 +280,10 @@ function wasChosenByOwner(
   if (mayOwnDefaults && mayBeEarlierDefault(snapshot, leaf, theirs) && !wasInFiles(snapshot, leaf, theirs))
     return false;
   const comparison = compareLiveValueWithDefault(snapshot, leaf);
-  // The server fills in no list item, so one whose fields have unknown defaults was added all the same.
-  const addedPart = leaf.slice(findExistingPathPrefix(context.manifest, leaf, kind.type).length);
-  if (comparison === "unknown" && role === "hand" && addedPart.some((element) => element.kind === "key")) return true;
+  // A list, item or struct that the server does not fill in was added, whatever the defaults of its own fields are.
+  const addedPath = leaf.slice(0, findExistingPathPrefix(context.manifest, leaf, kind.type).length + 1);
+  if (comparison === "unknown" && role === "hand" && compareLiveValueWithDefault(snapshot, addedPath) === "other")
+    return true;
   return (
     comparison === "other" ||
     (comparison === "unknown" && (owner.operation === "Apply" || kind.schemaSource === "deduced"))
