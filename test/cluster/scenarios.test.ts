@@ -81,7 +81,7 @@ describe.each(scenarios)("$title", (scenario) => {
   });
 
   test("the output of save gives the same report offline, except for Secrets", async () => {
-    const saved = folderWith().write("saved.json", (await command("save")).stdout);
+    const saved = folderWith().write("saved.json", (await command("save", "--show-hidden")).stdout);
     const offline = await command("check", "-o", "json", "--live", saved);
     if (before !== undefined && text.includes("kind: Secret"))
       expect(offline.stdout).toContain("Secret values are not saved");

@@ -19,7 +19,7 @@ export function hideFinding<Shown extends Finding & { readonly diff?: FieldDiff 
   return {
     ...redacted,
     ...(diff && { diff: hideDiff(diff, texts, masking.written.search) }),
-    ...(isDisputed && quotes.differsInSuspectedValue(fields) && { isHiddenByName: true }),
+    ...(isDisputed && quotes.differsInSuspectedValue(fields) && { hasHiddenDifference: true }),
   };
 }
 

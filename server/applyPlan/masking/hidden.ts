@@ -1,13 +1,9 @@
 /** The type by which a printer demands that its input has been through the masking. */
 
-import type { PlanFinding } from "../types/findings.ts";
-
 declare const mark: unique symbol;
 
 /** A copy made by spreading keeps the mark. */
 export type Hidden<Shown> = Shown & { readonly [mark]: true };
-
-export type HiddenFinding = PlanFinding;
 
 /** Only this folder may call it, so `public.ts` does not export it. */
 export function markHidden<Shown>(shown: Shown): Hidden<Shown> {

@@ -7,7 +7,7 @@
  */
 
 export { hideDiff } from "./findings.ts";
-export type { Hidden, HiddenFinding } from "./hidden.ts";
+export type { Hidden } from "./hidden.ts";
 export { hidePlan } from "./hidePlan.ts";
 export { createLiveObjectHider, hideLiveObjects } from "./liveObjects.ts";
 export { createSnapshotHider, decideSnapshotMasking } from "./openFiles.ts";

@@ -43,7 +43,7 @@ export function listChoiceCommands(
 
 export function toCompareCommand(uri: string, finding: ContestedFinding): Command {
   const params: FieldParams = { uri, ...toFocus(finding) };
-  const title = finding.isHiddenByName ? "Show hidden value" : "Compare";
+  const title = finding.hasHiddenDifference ? "Show hidden value" : "Compare";
   return { title, tooltip: "Show theirs beside mine", command: compareFieldCommand, arguments: [params] };
 }
 

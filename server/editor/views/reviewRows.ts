@@ -64,7 +64,7 @@ function toChangeRow(lead: ReviewedDispute, partners: readonly ReviewedDispute[]
     diff,
     isComparable:
       diff.omittedCount > 0 ||
-      members.some((member) => member.finding.isHiddenByName) ||
+      members.some((member) => member.finding.hasHiddenDifference) ||
       hunks.some(({ kind }) => kind !== "value"),
     choices,
     chosen: dispute.chosen,
