@@ -5,7 +5,6 @@ import {
   verdictsOfFailures,
 } from "../../../shared/ownership/model/finding.ts";
 import { capitalize, formatList } from "../../../shared/util/text.ts";
-import type { HiddenFinding } from "../../applyPlan/masking/public.ts";
 import { type FindingOccurrence, losesData } from "../../applyPlan/plan/public.ts";
 import { describeAuthor } from "../../applyPlan/queries/public.ts";
 import type { Plan, PlanFinding } from "../../applyPlan/types/public.ts";
@@ -91,9 +90,9 @@ export function formatRowNotes(
   ];
 }
 
-export function formatHiddenChoice(finding: HiddenFinding, layout: Layout): readonly string[] {
-  const sentence = "Add --show-hidden to see what its name hides";
-  return finding.isHiddenByName ? formatProse(noteIndentation, sentence, layout, "dim") : [];
+export function formatHiddenChoice(finding: PlanFinding, layout: Layout): readonly string[] {
+  const sentence = "Add --show-hidden to see the hidden value";
+  return finding.hasHiddenDifference ? formatProse(noteIndentation, sentence, layout, "dim") : [];
 }
 
 /** Prints findings that have one cause and no row, with the source excerpt of the first. `subject` names their objects. */

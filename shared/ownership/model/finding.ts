@@ -156,7 +156,7 @@ export interface FindingStatement {
   /** Set if those rows have two sides to choose from. `findDispute` returns them. */
   readonly isDisputed?: true | undefined;
   /** Set if those sides differ in a hidden value that the user can ask to see. */
-  readonly isHiddenByName?: true;
+  readonly hasHiddenDifference?: true;
   /**
    * Set if the finding accounts for a change that the apply undoes, or an edit that does not arrive, and that is more
    * than a hint. No later stage may drop it as noise.
