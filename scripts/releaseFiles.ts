@@ -22,7 +22,9 @@ export const releaseTag: string = `v${packageInfo.version}`;
 
 /** The pages that ship with the command line, since findings point to them. The paths start at the repository's root. */
 export function listManualPages(): readonly string[] {
-  const pages = globSync(["docs/*.md", "docs/rules/*.md"], { cwd: path.join(import.meta.dirname, "..") });
+  const pages = globSync(["docs/*.md", "docs/*.schema.json", "docs/rules/*.md"], {
+    cwd: path.join(import.meta.dirname, ".."),
+  });
   return pages.map((page) => page.replaceAll(path.sep, "/"));
 }
 

@@ -146,6 +146,7 @@ test("the npm package runs standalone", () => {
   const program = path.join(root, "dist/npm", bin["kubectl-ownership"]);
   expect(execFileSync(process.execPath, [program, "--version"], { encoding: "utf8" })).toContain(version);
   expect(readFileSync(path.join(root, "dist/npm/docs/rules/keeps-field.md"), "utf8")).toContain("What to do");
+  expect(readFileSync(path.join(root, "dist/npm/docs/report.schema.json"), "utf8")).toContain("json-schema.org");
   // Among several programs, npx runs only the one that is named after the package.
   expect(bin[name]).toBe(bin["kubectl-ownership"]);
   const completer = path.join(root, "dist/npm", bin["kubectl_complete-ownership"]);

@@ -25,6 +25,8 @@ const gapCauses = [
   "unknown-input",
   /** A plugin, generator or deployer option that is never run or is not modelled. */
   "unsupported",
+  /** All objects were checked, but a setting of Flux or Argo CD, such as a service account, may stop their apply. */
+  "not-predicted",
   /** Helm or kustomize is missing, or may not run. */
   "tool-missing",
   /** Rendering failed here, but may work in the real deployment. */

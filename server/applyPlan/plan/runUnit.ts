@@ -3,7 +3,6 @@
  * is not modified, so the simulation of a commit can run the same unit again.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { describeScopeFlag } from "../../../shared/ownership/model/nextStep.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
 import {
   type ApplyStep,
@@ -55,10 +54,10 @@ function withUnpredicted(unit: PredictedUnit, config: DeployerConfig, steps: rea
     .filter((reason) => !unit.gaps.some((gap) => gap.reason === reason))
     .map(
       (reason): Gap => ({
-        cause: "unsupported",
+        cause: "not-predicted",
         kinds: [],
         reason,
-        nextStep: `Check that yourself, or accept it with ${describeScopeFlag("unsupported")}`,
+        nextStep: "Check that yourself, or accept it with --out-of-scope not-predicted",
         ...unit.unit.declaredAt,
       }),
     );

@@ -3,6 +3,7 @@
  *
  * @module-tag slow
  */
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { type Commit, claim, config, run } from "../../support/argoCommit.ts";
@@ -97,7 +98,7 @@ describe("Argo CD", () => {
 test.each([
   ["ServiceAccount deployer", { serviceAccountName: "deployer" }],
   ["OCIRepository flux-system", { sourceRef: { kind: "OCIRepository", name: "flux-system" } }],
-])("Flux with %s", async (words, spec) => {
+])("Flux with %s, which the recipes accept", async (words, spec) => {
   const kustomization = toYaml({
     apiVersion: "kustomize.toolkit.fluxcd.io/v1",
     kind: "Kustomization",
@@ -115,6 +116,9 @@ test.each([
     code: 1,
     gaps: expect.stringContaining(words),
   });
+  const recipe = /--strict --out-of-scope (\S+)/.exec(readFileSync("docs/ci.md", "utf8"))?.[0];
+  const { root: cwd } = createHistory(tree, { "shop/a.yaml": printConfigMap("debug") });
+  expect(await cli(`check -R -f . --base HEAD --changed-since HEAD ${recipe}`, { cwd })).toMatchObject({ code: 0 });
 });
 
 describe("a HelmChart of k3s", () => {

@@ -6,10 +6,10 @@ items:
     metadata:
       name: queue
       namespace: shop
-      uid: 1809ef85-16de-4262-9f93-ee800bcec148
-      resourceVersion: "241"
+      uid: c84419ff-cd42-4bcf-91ac-af0c5259e459
+      resourceVersion: "222"
       generation: 3
-      creationTimestamp: "2027-01-02T08:05:48Z"
+      creationTimestamp: "2027-01-05T12:25:00Z"
       labels:
         app.kubernetes.io/managed-by: Helm
       annotations:
@@ -19,7 +19,7 @@ items:
         - manager: helm
           operation: Apply
           apiVersion: apps/v1
-          time: "2027-01-02T08:05:48Z"
+          time: "2027-01-05T12:25:00Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:metadata:
@@ -29,6 +29,7 @@ items:
               f:labels:
                 f:app.kubernetes.io/managed-by: {}
             f:spec:
+              f:replicas: {}
               f:selector: {}
               f:template:
                 f:metadata:
@@ -42,7 +43,7 @@ items:
         - manager: kubectl-set
           operation: Update
           apiVersion: apps/v1
-          time: "2027-01-02T08:05:49Z"
+          time: "2027-01-05T12:25:01Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:
@@ -91,11 +92,11 @@ items:
     metadata:
       name: sh.helm.release.v1.queue.v1
       namespace: shop
-      uid: cb254138-b1a6-4e33-913f-60b7882c4d39
-      resourceVersion: "239"
-      creationTimestamp: "2027-01-02T08:05:48Z"
+      uid: acbda408-bd75-4859-a314-d3d0603f718d
+      resourceVersion: "220"
+      creationTimestamp: "2027-01-05T12:25:00Z"
       labels:
-        modifiedAt: "1798877148"
+        modifiedAt: "1799151900"
         name: queue
         owner: helm
         status: deployed
@@ -104,7 +105,7 @@ items:
         - manager: Helm
           operation: Update
           apiVersion: v1
-          time: "2027-01-02T08:05:48Z"
+          time: "2027-01-05T12:25:00Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:

@@ -6,10 +6,10 @@ items:
     metadata:
       name: queue
       namespace: shop
-      uid: 1809ef85-16de-4262-9f93-ee800bcec148
-      resourceVersion: "246"
-      generation: 3
-      creationTimestamp: "2027-01-02T08:05:48Z"
+      uid: c84419ff-cd42-4bcf-91ac-af0c5259e459
+      resourceVersion: "231"
+      generation: 4
+      creationTimestamp: "2027-01-05T12:25:00Z"
       labels:
         app.kubernetes.io/managed-by: Helm
       annotations:
@@ -19,7 +19,7 @@ items:
         - manager: helm
           operation: Apply
           apiVersion: apps/v1
-          time: "2027-01-02T08:05:48Z"
+          time: "2027-01-05T12:25:00Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:metadata:
@@ -43,8 +43,16 @@ items:
                       f:resources:
                         f:limits:
                           f:memory: {}
+        - manager: kubectl
+          operation: Update
+          apiVersion: apps/v1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:spec:
+              f:replicas: {}
+          subresource: scale
     spec:
-      replicas: 1
+      replicas: 3
       selector:
         matchLabels:
           app: queue
@@ -80,11 +88,11 @@ items:
     metadata:
       name: sh.helm.release.v1.queue.v1
       namespace: shop
-      uid: cb254138-b1a6-4e33-913f-60b7882c4d39
-      resourceVersion: "247"
-      creationTimestamp: "2027-01-02T08:05:48Z"
+      uid: acbda408-bd75-4859-a314-d3d0603f718d
+      resourceVersion: "229"
+      creationTimestamp: "2027-01-05T12:25:00Z"
       labels:
-        modifiedAt: "1798877148"
+        modifiedAt: "1799151900"
         name: queue
         owner: helm
         status: superseded
@@ -93,7 +101,7 @@ items:
         - manager: Helm
           operation: Update
           apiVersion: v1
-          time: "2027-01-02T08:05:56Z"
+          time: "2027-01-05T12:25:18Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:
@@ -113,11 +121,11 @@ items:
     metadata:
       name: sh.helm.release.v1.queue.v2
       namespace: shop
-      uid: 545c23a6-3fdf-40e7-8f9c-ea7dec186a0f
-      resourceVersion: "248"
-      creationTimestamp: "2027-01-02T08:05:56Z"
+      uid: 477a9862-5365-4346-8dad-a686ca8f8df4
+      resourceVersion: "230"
+      creationTimestamp: "2027-01-05T12:25:18Z"
       labels:
-        modifiedAt: "1798877148"
+        modifiedAt: "1799151900"
         name: queue
         owner: helm
         status: deployed
@@ -126,7 +134,7 @@ items:
         - manager: Helm
           operation: Update
           apiVersion: v1
-          time: "2027-01-02T08:05:56Z"
+          time: "2027-01-05T12:25:18Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:

@@ -45,8 +45,7 @@ import type { Rule } from "../rule.ts";
  * If Argo CD or Flux applied the object, there is no release, and no command is offered. Check the repository with its
  * Application or Kustomization instead of the chart.
  *
- * If you pipe `helm template` into kubectl, there is no release: pass `--apply-with client-side` or
- * `--field-manager kubectl`.
+ * If you pipe `helm template` into kubectl, there is no release: pipe it into `check -- kubectl apply -f -` too.
  */
 export const releaseOwnership: Rule = {
   code: "release-ownership",
