@@ -21,6 +21,7 @@ export const valuesFile = "prod.yaml";
 
 /** A value of every chart that has nothing to do with the history. It turns on a label of this name. */
 export const switchKey = "audited";
+const switchedLabel = `    {{- if .Values.${switchKey} }}\n    ${switchKey}: "true"\n    {{- end }}\n`;
 
 /** Where the values or the base have a place, if they have it. */
 export function locateInSources({ layout }: History, id: string, place: Place): { file: string; path: Path } {
@@ -126,10 +127,7 @@ function printChart(
     );
   const templates = Object.entries(printObjects(`${folder}/templates`, objects)).map(([file, text]) => [
     file,
-    toTemplate(text).replace(
-      /^ {2}labels:\n/m,
-      `$&    {{- if .Values.${switchKey} }}\n    ${switchKey}: "true"\n    {{- end }}\n`,
-    ),
+    toTemplate(text.replace(/^ {2}labels:\n/m, `$&${switchedLabel}`)),
   ]);
   return {
     [`${folder}/Chart.yaml`]: printYaml({ apiVersion: "v2", name: "shop", version: "1.0.0" }),
