@@ -142,3 +142,11 @@ test("a new version of the chart folds its lines, but none if the user's values 
   expect(plan).toContain("    + target = south\n");
   expect(plan).not.toContain("more lines");
 });
+
+test("the tool of the user's own command is not called an assumption", async () => {
+  const project = await install("helm3");
+  await patchData(project, { mode: "strict" });
+  const plan = await printPlan(project, "--set mode=lenient");
+  expect(plan).toContain("Helm 3, client-side");
+  expect(plan).not.toContain("assumed");
+});

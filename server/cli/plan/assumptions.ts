@@ -1,6 +1,6 @@
 /** States what a plan takes for granted and the user has not said, since the verdict holds only if that is true. */
 
-import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
+import { findGuess, isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
@@ -65,12 +65,16 @@ function isDeclared(applier: Applier): boolean {
   return isDeployerDeclared(applier) || (applier.with === "client-side" && applier.confidence.method === "declared");
 }
 
-/** Whether a flag or a deployer's object has named this applier. That a release is Helm 3's is still an inference. */
-function followsFromUnit(applier: Applier, { unit }: Plan): boolean {
+/**
+ * Whether a flag, a deploy command or a deployer's object has named this applier. A release's method is no assumption if
+ * the cluster shows it and the plan's heading names it.
+ */
+function followsFromUnit(applier: Applier, { unit, chart }: Plan): boolean {
   const { isAssumed, records } = getToolProfile(unit);
   if (!applier.decided || isAssumed) return false;
   if (records !== undefined) return true;
-  return isHelmManager(applier.manager) && applier.with === "server-side";
+  const isMethodKnown = chart?.helmMajor !== undefined && findGuess(applier.confidence.method) === undefined;
+  return isHelmManager(applier.manager) && (applier.with === "server-side" || isMethodKnown);
 }
 
 /** Whether the inferred applier deserves a note. An uneventful client-side apply does not: it is kubectl's default. */
