@@ -1,9 +1,8 @@
 /**
  * Detects placeholders that are substituted before the apply, so that the sent value is unknown. They are the object's
- * `markers`, which the last apply shows. Without that evidence, only likely substitutions count:
- * `$(POD_IP)` is Kubernetes syntax, and `${HOME}` in a script, `<html>` in a page and
- * `Logging__LogLevel__Default` are literal text. So is any text that reached the cluster unchanged, or that a known
- * deployer sends as it is.
+ * `markers`, which the last apply shows. Without that evidence, only likely substitutions count: `$(POD_IP)` is
+ * Kubernetes syntax, and `${HOME}` in a script, `<html>` in a page and `Logging__LogLevel__Default` are literal text.
+ * So is any text that reached the cluster unchanged, or that a known deployer sends as it is.
  * Invariant: reads the source text, because the object's value has Secrets masked, and takes linear time even on
  * hostile input.
  */

@@ -1,6 +1,6 @@
-/** Decides which strings that look like template placeholders, such as `${VAR}`, are sent to the cluster literally. */
+/** Decides which of an object's texts a pipeline fills in, and which reach the cluster as they are written. */
 
-import type { Value } from "../../../shared/fieldpath/value.ts";
+import { asMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import {
   collectTexts,
@@ -60,10 +60,9 @@ function combineMarkers(
   const filled = [...(traced?.filled ?? [])].filter(hasNotArrived);
   const all = new Set([...variables, ...filled, ...[...(traced?.possible ?? [])].filter(hasNotArrived)]);
   if (all.size === 0) return undefined;
-  const hasRecord = traced !== undefined && findBase(snapshot).record !== undefined;
   const areVariablesFilled =
     filled.some((marker) => listVariables(marker).length > 0) ||
-    (!hasDeployer && !hasRecord && seemToBeFilled(object, new Set(variables), live));
+    (!hasDeployer && seemToBeFilled(object, new Set(variables), findBase(snapshot).record ?? live.object));
   return { all, filled: new Set([...filled, ...(areVariablesFilled ? variables : [])]) };
 }
 
@@ -79,7 +78,7 @@ const collectVariables = memoize(
   (texts: ReadonlySet<string>): ReadonlySet<string> => new Set([...texts].flatMap(listVariables)),
 );
 
-const listLiveLines = memoize(({ object }: LiveObject): readonly string[] => splitLines([...collectTexts([object])]));
+const listLines = memoize((object: ValueMap): readonly string[] => splitLines([...collectTexts([object])]));
 
 function splitLines(texts: readonly string[]): readonly string[] {
   return [...new Set(texts.flatMap((text) => text.split("\n")))];
@@ -89,11 +88,11 @@ function splitLines(texts: readonly string[]): readonly string[] {
 const maxLineComparisons = 100_000;
 
 /**
- * Without a record, a variable that never reached the cluster is either filled in, or new in a script. It is taken as
- * filled in if a live line has other text in its place.
- * A text in which such a variable did arrive is a script, and proves nothing.
+ * A variable that never reached the cluster is either filled in, or new in a script. It is taken as filled in if a line
+ * of `applied`, which is the record or else the live object, has other text in its place. A text in which such a
+ * variable did arrive is a script, and proves nothing.
  */
-function seemToBeFilled(object: ManifestObject, variables: ReadonlySet<string>, live: LiveObject): boolean {
+function seemToBeFilled(object: ManifestObject, variables: ReadonlySet<string>, applied: Value): boolean {
   if (variables.size === 0) return false;
   const texts = [...collectTexts([object.value])];
   const textsWithVariables = texts.filter((text) => listVariables(text).length > 0);
@@ -102,7 +101,7 @@ function seemToBeFilled(object: ManifestObject, variables: ReadonlySet<string>, 
   const writtenVariables = new Set(textsWithVariables.flatMap(listVariables));
   // A live line with a variable that the file lacks was edited, and not filled in.
   const hasOtherVariable = (line: string): boolean => listVariables(line).some((name) => !writtenVariables.has(name));
-  const newLines = listLiveLines(live).filter((line) => !writtenLines.has(line) && !hasOtherVariable(line));
+  const newLines = listLines(asMap(applied)).filter((line) => !writtenLines.has(line) && !hasOtherVariable(line));
   const isScript = (text: string): boolean => {
     const names = listVariables(text);
     // Many tools fill in only the variables with braces, and leave a script's `$VAR` alone.

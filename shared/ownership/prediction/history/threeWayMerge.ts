@@ -179,8 +179,8 @@ function mergeLists(merge: Merge, { path, base = [], file, live }: MergeInputs<V
     merge.proof === "applied" && !haveSameOrder(items, "base", "live") && haveSameOrder(items, "base", "file");
   if (holdsArguments(path)) {
     const takenChanges = items.filter((item) => valuesByItem.has(item) !== item.file >= 0);
-    // Only a self-contained flag can be inserted into or removed from an argument list: `--name=value`, a joined pair, or a bare flag
-    // if all arguments are flags, so that none can be its value.
+    // Only a self-contained flag can be inserted into or removed from an argument list: `--name=value`, a joined pair,
+    // or a bare flag if all arguments are flags, so that none can be its value.
     const hasOnlyFlags = [...base, ...file, ...live].every(isFlag);
     const isSelfContained = (item: ItemIndexes): boolean =>
       hasOnlyFlags || /^-[\w.-]+=/.test(String(live[item.live] ?? file[item.file]));
