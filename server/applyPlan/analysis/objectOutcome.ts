@@ -3,6 +3,7 @@
 import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { difference, intersection, isEmpty, iteratePaths } from "../../../shared/fieldpath/set.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
 import { isK3sChart, runsK3sChart } from "../../../shared/ownership/consequences/data/k3sCharts.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
@@ -401,8 +402,12 @@ function explainNotChecked(snapshot: Snapshot, { uncertain, unknownInput }: Fina
   // with the same unknown fields.
   if (policy?.advice?.dryRunCommand !== undefined && renderFacts?.unknownInputs)
     return { cause: "unknown-input", reason, nextStep: `Compare with ${policy.advice.dryRunCommand}` };
+  const isStale = live.state === "live" && live.stale !== undefined;
+  // A dry run would send the placeholders as they are.
+  if (!isStale && renderFacts?.unknownInputs === undefined && containsPlaceholder(object))
+    return { cause: "unknown-input", reason, nextStep: "Check it after its placeholders are filled in" };
   return {
-    cause: live.state === "live" && live.stale !== undefined ? "stale" : "unknown-input",
+    cause: isStale ? "stale" : "unknown-input",
     reason,
     nextStep: "Run a server-side dry run",
   };
