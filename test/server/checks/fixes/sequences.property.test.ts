@@ -325,6 +325,6 @@ test("a merged list is still reported if the file overrides a change within an i
   objects[0].subjects[0].namespace = "mine";
   const findings = await cluster.open(printDocuments(objects)).findings();
   expect(findings.map(({ code, advice }) => [code, advice])).toEqual([
-    ["takes-over", "See rules/takes-over.md in the manual"],
+    ["takes-over", expect.stringContaining("No safe edit was found to keep the live value")],
   ]);
 });
