@@ -60,7 +60,9 @@ function selectSecretParts(group: readonly Piece[]): readonly Range[] {
 
 /** Whether a piece is a number, or mostly words: `8080`, `persistentvolumeclaims`, `Http2ProtocolOptions`. */
 function isWords(piece: string): boolean {
-  const rest = piece.replace(datePattern, "").replace(fillerPattern, "");
+  const withoutFiller = piece.replace(fillerPattern, "");
+  if (withoutFiller !== piece && withoutFiller.length < minMixedCaseLength) return true;
+  const rest = withoutFiller.replace(datePattern, "");
   if (/^(?:\d*|[A-Z]?[a-z]{1,7}|[A-Z]{1,7})$/.test(rest)) return true;
   if (/\d{5}/.test(rest)) return false;
   const segments = rest.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+/g) ?? [];

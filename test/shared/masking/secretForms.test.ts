@@ -75,6 +75,7 @@ test.each([
   { JAVA_OPTS: "-XX:+UseG1GC -XX:MaxRAMPercentage=75.0 -XX:+HeapDumpOnOutOfMemoryError -Xmx512m" },
   { CIPHERS: "ECDHE-RSA-AES128-GCM-SHA256:TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256" },
   { BACKUP: "nightlybackup20240101T120000Z", LIMIT: "18446744073709551615", AWS_REGION: "eu-central-1" },
+  { EXAMPLE: `id${"x".repeat(30)}1a` },
   { config: '{"from":"noreply@example.com"}' },
 ])("%j is shown", (plain) => {
   expect(hide(plain)).toEqual(plain);
