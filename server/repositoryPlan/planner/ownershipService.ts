@@ -196,7 +196,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         // Whoever names a release without a base revision is about to upgrade it.
         const isUpgraded = change === undefined && deployer === undefined && selectionsByUnitId.get(id)?.isRequested;
         const isChanged = hasChangedInputs(run) || (run.unrenderedUnit && isUpgraded);
-        const own = isChanged ? await addUnrenderedDeletions(planner, run, planOptions) : run;
+        const own = isChanged ? await addUnrenderedDeletions(planner, run, runs, planOptions) : run;
         const hasStates = planOptions.states === true;
         const completed = (await baseComparison?.deletions.addTo(own, runs, { hasStates })) ?? own;
         const unknownDeletions = completed.unknownDeletions?.map((unknown) => ({ ...unknown, isSignOfChange: true }));

@@ -7,7 +7,7 @@ import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpat
 import { getStoredKey, isForOtherCluster, listRows, willUnitFail } from "../../applyPlan/plan/public.ts";
 import type { Plan, PlanOptions, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { staysAsLive } from "../../checks/rules/public.ts";
-import { getObjectId, getToolProfile, type ObjectId } from "../../desiredState/deployers/public.ts";
+import { getObjectId, getToolProfile, indexObjectKeys, type ObjectId } from "../../desiredState/deployers/public.ts";
 import { scheduleFields } from "../changes/namesakes.ts";
 import { withSession } from "./keptSessions.ts";
 import { type Planner, planAfterClusterReads } from "./planSelection.ts";
@@ -26,9 +26,11 @@ export function listRedefinedObjects({ objects }: Plan): readonly ObjectId[] {
     .map((planned) => getObjectId(getStoredKey(planned)));
 }
 
+/** `runs` are the commit's predictions. A parent's may delete the unit's objects already, as in a reinstall. */
 export async function addUnrenderedDeletions(
   planner: Planner,
   run: PredictedUnit,
+  runs: readonly Plan[],
   { readReleases, signal }: PlanOptions,
 ): Promise<PredictedUnit> {
   const { unit } = run;
@@ -43,8 +45,12 @@ export async function addUnrenderedDeletions(
     return planAfterClusterReads(session, unit, uris, options, releaseReads, rendered.release);
   });
   const isIdle = plan.decision?.cause === "suspended";
+  const deletedKeys = indexObjectKeys(
+    runs.flatMap(({ objects }) => objects.filter(({ action }) => action === "delete").map(getStoredKey)),
+  );
+  const doubts = isIdle ? [] : (plan.unknownDeletions ?? []).filter(({ planned }) => !deletedKeys.has(planned.object));
   const { file, range } = unit.declaredAt;
-  const unknownDeletions = (isIdle ? [] : (plan.unknownDeletions ?? [])).map(({ planned, isSignOfChange }) => ({
+  const unknownDeletions = doubts.map(({ planned, isSignOfChange }) => ({
     planned: { ...planned, file, range, findings: planned.findings.map((finding) => ({ ...finding, file, range })) },
     isSignOfChange,
   }));
