@@ -206,7 +206,7 @@ const substitutionCases: readonly PlantedCase[] = [
       fluxMetadata + printPodSpec("", flux).replace("web}", `web, key: ${password}}`),
     ),
     command: "fix --keep-live selector",
-    expected: { refusal: "the file has a placeholder there" },
+    expected: { refusal: filledRefusal },
     isShown: true,
   },
 ];
@@ -334,8 +334,9 @@ const chartCases: readonly PlantedCase[] = [
       "@helm",
       `env:\n${printVariable("DB_PASSWORD", password, "@helm")}${printVariable("DEBUG", "verbose", hand)}`,
     ),
+    opened: "secrets.yaml",
     command: "fix --keep-live env[DEBUG]",
-    expected: { refusal: ignoredRefusal },
+    expected: { written: ["verbose"] },
   },
   {
     name: "an ignored value was copied into a new variable",
