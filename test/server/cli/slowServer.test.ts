@@ -43,7 +43,7 @@ test("a response after more than 5 s is used, unless --request-timeout is shorte
       ),
     );
   expect(await Promise.all([check(), check("--request-timeout=200ms")])).toEqual([
-    [1, expect.stringContaining("apply-conflict")],
+    [1, expect.stringContaining("will fail: 1 conflict")],
     [3, expect.stringContaining("did not answer within 0.2 s")],
   ]);
 });

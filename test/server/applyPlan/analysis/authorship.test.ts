@@ -13,6 +13,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
 import { listObjectsOfFile } from "../../../../server/applyPlan/analysis/fileObjects.ts";
 import { createUnitSession } from "../../../../server/applyPlan/session/session.ts";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import { createCatalog } from "../../../../server/desiredState/catalog/catalog.ts";
 import { readSettings } from "../../../../server/editor/lsp/editorSettings.ts";
 import { createWorkspaceFiles } from "../../../../server/io/files/files.ts";
@@ -565,10 +566,10 @@ test.each([
   const role = createRole("pods");
   const metadata = { ...role.metadata, labels: { team, tier: "front" } };
   repository.commit(-minute, { "role.yaml": stringify({ ...role, metadata }) });
-  const { stdout } = await cli("check -f role.yaml --live live --field-manager ci --server-side", {
+  const { stdout } = await cli("check -f role.yaml --live live --field-manager ci --server-side --verbose", {
     cwd: repository.root,
   });
-  expect(stdout).toContain("1 to update");
+  expect(stdout).toMatch(/labels\.tier .*front/);
   expect(stdout.includes("Apply will put back")).toBe(isReported);
 });
 
@@ -592,8 +593,8 @@ describe("an annotation that Flux adds to an object without its entry", () => {
       const liveMetadata = { ...kustomization.metadata, uid: "2" };
       repository.save({ "live/sync.yaml": stringify({ ...kustomization, metadata: liveMetadata, status }) });
     }
-    const { stdout } = await cli("check -f app/role.yaml --live live", { cwd: repository.root });
-    expect(stdout).toContain("1 to update");
+    const { stdout } = await cli("check -f app/role.yaml --live live --verbose", { cwd: repository.root });
+    expect(stdout).toMatch(/annotations\.tier .*front/);
     return stdout;
   }
   const creation = createEntry("kube-apiserver", "Update", 0, ownedRules);
@@ -672,10 +673,12 @@ describe.each(["-f role.yaml", "-k ."])("a label that is newer than the last wri
     const time = new Date(toTimestamp(savedAt));
     for (const name of ["role.yaml", "kustomization.yaml"]) utimesSync(path.join(repository.root, name), time, time);
     const listLines = async () => {
-      const line = `check ${input} --live live --field-manager ci --server-side`;
-      const { stdout } = await cli(line, { cwd: repository.root });
-      expect(stdout).toContain("1 to update");
-      return stdout.match(/(information|warning): .*tier.*/g) ?? [];
+      const line = `check ${input} --live live --field-manager ci --server-side -o json`;
+      const { findings, units }: JsonReport = JSON.parse((await cli(line, { cwd: repository.root })).stdout);
+      expect(units).toMatchObject([{ summary: { update: 1 } }]);
+      return findings
+        .filter(({ severity, message }) => severity !== "hint" && message.includes("tier"))
+        .map(({ severity, message }) => `${severity}: ${message}`);
     };
     const lines = await listLines();
     repository.commit(day, {});
@@ -719,7 +722,7 @@ test("a shallow clone's only commit makes no claim about an edit that nobody con
   const { stdout } = await cli("check -f role.yaml --live live --field-manager ci --server-side", {
     cwd: path.join(repository.root, "clone"),
   });
-  expect(stdout).toContain("1 to update.");
+  expect(stdout).toContain("will succeed: 1 to update.");
 });
 
 test.each(["kubectl-edit", "OpenAPI-Generator"])(
@@ -739,8 +742,7 @@ test.each(["kubectl-edit", "OpenAPI-Generator"])(
     });
     repository.save(roleFile("pods"));
     const before = await check();
-    expect(before).not.toContain("information");
-    expect(before).toMatch(/^Nothing changes: 1 object/);
+    expect(before).toMatch(/^Nothing changes: 1 object.*\n$/);
     repository.commit(-minute, {});
     expect(await check()).toBe(before);
   },
