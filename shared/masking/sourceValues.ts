@@ -31,11 +31,18 @@ export interface SourceSecrets {
    * the field that gets it.
    */
   readonly outsideManifest: SecretSearch;
+  /** Set if the Secret objects in the texts are masked already, and their placeholders must stay readable. */
+  readonly hasMaskedSecrets?: true;
 }
 
 type NamedSearch = (text: string, secrecy: Secrecy) => readonly Range[];
 
-export function createSourceRedactor({ written, inNewLine, outsideManifest }: SourceSecrets): SourceRedactor {
+export function createSourceRedactor({
+  written,
+  inNewLine,
+  outsideManifest,
+  hasMaskedSecrets,
+}: SourceSecrets): SourceRedactor {
   const find: NamedSearch = (text, secrecy) =>
     findLikelySecrets(text, secrecy).filter((secret) => written.hides(secret, text));
   // A Secret's value is hidden at its source however plain it is, unless it is a switch or a small number.
@@ -67,7 +74,11 @@ export function createSourceRedactor({ written, inNewLine, outsideManifest }: So
     const inNewLines = [...text.matchAll(/[^\n]+/g)].flatMap(({ 0: line, index }) =>
       formerLines.has(line) ? [] : inNewLine(line).map((range) => shiftRange(range, index)),
     );
-    return replaceWithDots(redactSecretObjects(text), [...byName, ...written.search(text), ...inNewLines]);
+    return replaceWithDots(hasMaskedSecrets ? text : redactSecretObjects(text), [
+      ...byName,
+      ...written.search(text),
+      ...inNewLines,
+    ]);
   };
 }
 

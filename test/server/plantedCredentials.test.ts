@@ -151,7 +151,10 @@ describe("the command line", () => {
   });
 });
 
-describe("the editor", () => {
+describe.each([
+  ["a manifest", {}, "server-side"],
+  ["an overlay that is applied client-side", { "kustomization.yaml": "resources: [app.yaml]\n" }, "client-side"],
+])("the editor, on %s", (_, otherFiles, method) => {
   const lines = manifest.split("\n");
   const positions = lines.flatMap((text, line) =>
     [text.search(/[^\s-]/), text.length - 1].flatMap((character) => (character < 0 ? [] : { line, character })),
@@ -159,10 +162,13 @@ describe("the editor", () => {
   const objectPositions = positions.filter(({ line, character }) => character === 0 && lines[line]?.startsWith("kind"));
 
   async function openEditor() {
-    const workspace = await startWorkspace(files, {
-      connected: [],
-      settings: { apply: { manager: "ci", with: "server-side" } },
-    });
+    const workspace = await startWorkspace(
+      { ...files, ...otherFiles },
+      {
+        connected: [],
+        settings: { apply: { manager: "ci", with: method } },
+      },
+    );
     const { editor } = workspace;
     const uri = await workspace.open("app.yaml");
     const diagnostics = await editor.until(
@@ -264,11 +270,11 @@ describe("the editor", () => {
       "fieldOwnership/alive": [],
     };
     expect(Object.keys(paramsByMethod)).toEqual(expect.arrayContaining([...(await listOwnRequests())]));
-    for (const [method, allParams] of Object.entries(paramsByMethod))
+    for (const [request, allParams] of Object.entries(paramsByMethod))
       for (const params of allParams) {
         // An edit comes with the text that it applies to, which the client has anyway.
-        const answer = JSON.stringify(await send(method, params), (_, value) => (value === manifest ? "" : value));
-        expect.soft(listLeaks(answer ?? ""), method).toEqual([]);
+        const answer = JSON.stringify(await send(request, params), (_, value) => (value === manifest ? "" : value));
+        expect.soft(listLeaks(answer ?? ""), request).toEqual([]);
       }
     expect(listLeaks(JSON.stringify([...editor.statuses]))).toEqual([]);
     expect(listWrittenLeaks(folder)).toEqual([]);

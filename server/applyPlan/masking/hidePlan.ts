@@ -62,6 +62,7 @@ export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan>
   const redactSource = createSourceRedactor({
     written: masking.written,
     inNewLine: () => [],
+    hasMaskedSecrets: true,
     outsideManifest: createPartSearch(allTexts.written),
   });
   const searchChosen: SecretSearch = (text) => [...chosenSearches].flatMap((search) => search(text));
