@@ -775,6 +775,6 @@ describe("an object whose rendering is equal", () => {
       { ...chart, ...release, "chart/templates/job.yaml": hook("a") },
       { "chart/templates/settings.yaml": settings("b") },
     );
-    expect((await run("-o text")).stdout).toContain("1 to update, 1 hook to run");
+    expect((await run("-o text")).stdout).toContain("~ 1 hook to run");
   });
 });
