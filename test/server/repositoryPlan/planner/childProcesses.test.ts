@@ -133,7 +133,9 @@ test("a root with a contested field reuses the builds and the history of its fir
   // The branches are listed once for all units, and each root's commits at most once for both its plans.
   expect(otherRuns.filter((name) => name === "for-each-ref")).toHaveLength(1);
   expect(otherRuns.filter((name) => name === "rev-list").length).toBeLessThanOrEqual(2);
-  expect(otherRuns.length).toBeLessThanOrEqual(9);
+  // The search for renamed and deleted files takes three runs, which all units share.
+  expect(otherRuns.filter((name) => name === "diff-index")).toHaveLength(1);
+  expect(otherRuns.length).toBeLessThanOrEqual(12);
 });
 
 test("the few applications that need kustomize share its runs", async () => {
