@@ -16,6 +16,7 @@ import type { Commit } from "./model.ts";
 
 export interface Prediction {
   readonly plans: readonly Plan[];
+  /** That of `--fail-on error`, which says whether the apply fails. A loss of data is compared by its objects. */
   readonly exitCode: number;
   readonly stderr: string;
 }
@@ -77,7 +78,7 @@ export function predict(commit: Commit, context: PlanningContext): Promise<Predi
       const run = await planInputs(options, environment, { states: true, isForReport: true });
       return {
         plans: run?.plans ?? [],
-        exitCode: run ? chooseExitCode(run, options) : exitCodes.usage,
+        exitCode: run ? chooseExitCode(run, { ...options, failOn: "error" }) : exitCodes.usage,
         stderr: texts.join(""),
       };
     },
