@@ -38,7 +38,7 @@ async function hasGaps(site: Site): Promise<boolean> {
 
 /** Says why `check`, on the files and objects after the steps, contradicts a report of success. */
 async function findCheckObjection(site: Site, options: readonly string[]): Promise<string | undefined> {
-  const { code, stdout, stderr } = await runProduct(site, "check", options);
+  const { code, stdout, stderr } = await runProduct(site, "check", [...options, "--fail-on=error"]);
   if (code === 0) return undefined;
   const findings: readonly { severity: string; message: string }[] = stdout === "" ? [] : JSON.parse(stdout).findings;
   return `check exits with ${code}: ${findings.find(({ severity }) => severity === "error")?.message ?? stderr}`;
