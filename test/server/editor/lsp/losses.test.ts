@@ -118,7 +118,9 @@ describe("a renamed release", () => {
   });
 
   test.each(["text", "github", "markdown"])("loses its old claim, once, in the %s report", async (format) => {
-    const [problems = ""] = (await check(createChange(flux, newReleaseName), format)).split(/#### Changes|^\+ /m);
+    const [problems = ""] = (await check(createChange(flux, newReleaseName), format)).split(
+      /#### Changes|^- Persist|^Data loss/m,
+    );
     expect(problems.match(/Data loss: /g)).toHaveLength(1);
     expect(problems).toContain("delete PersistentVolumeClaim queue/queue-spool");
     expect(problems).not.toMatch(/broker-spool|more object|HelmRelease/);
