@@ -24,7 +24,7 @@ const blueTarget = { group: "apps", kind: "Deployment", name: "web", namespace: 
 test("Flux's rule and the advice name the group and the namespace", async () => {
   const files = { "clusters/apps.yaml": fluxKustomization, ...inTwoNamespaces };
   const { run, read } = setUpRepository(files, listStates({ applier: "kustomize-controller", changed: ["image"] }));
-  expect(await run("check -f apps")).toContain("(group: apps, kind: Deployment, name: web, namespace: blue)");
+  expect(await run("check -f apps --verbose")).toContain("(group: apps, kind: Deployment, name: web, namespace: blue)");
   expect(await run("resolve -f apps --choose image=leave --write")).not.toContain("also affects");
   expect(parse(read("clusters/apps.yaml")).spec.ignore).toEqual([
     { paths: ["/spec/template/spec/containers/0/image"], target: blueTarget },
