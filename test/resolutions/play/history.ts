@@ -9,6 +9,7 @@ import type { Choice, Failure, FailureKind, Field, History, Intent, ResolveRepor
 import { printPath } from "../paths.ts";
 import { clearSite, createSite, type Present, playPast, restore } from "./past.ts";
 import { runProduct } from "./product.ts";
+import { expandSharedParts } from "./sharedParts.ts";
 import type { Site, Stage } from "./site.ts";
 import { playTrial, type Remark, type TrialResult } from "./trial.ts";
 
@@ -110,7 +111,7 @@ export async function askForResolutions(site: Site, flags: readonly string[] = [
   if (code > 1 || !stdout.startsWith("{"))
     throw new ProductFailure("resolve-fails", `exit code ${code} with [${flags.join(" ")}]: ${stderr}`);
   assertNoSecretShown(stdout + stderr);
-  const report: ResolveReport = JSON.parse(stdout);
+  const report = expandSharedParts(JSON.parse(stdout));
   if (report.resolved !== (code === 0) || (report.resolved && report.open > 0))
     throw new ProductFailure(
       "false-success",
