@@ -90,7 +90,7 @@ test("text from files and clusters becomes no workflow command", async () => {
 test("a comment fits GitHub's limit, with the errors first", async () => {
   const names = Array.from({ length: 40 }, (_, index) => `big${index}`);
   const files = names.flatMap((name) => [
-    [`deploy/0${name}.yaml`, manifest(name, `${name.repeat(100)}\n`.repeat(6))],
+    [`deploy/0${name}.yaml`, manifest(name, `${`${name},`.repeat(80)}\n`.repeat(6))],
     [`live/${name}.json`, live(name, "y", "ci")],
   ]);
   const { stdout } = await runOn({ ...conflict, ...Object.fromEntries(files) }, "check -o markdown");
