@@ -41,7 +41,13 @@ export function listSurprises({
   );
   // What an earlier pipeline sent beside the file is nobody's removal either.
   const lostExtras = twist === "first server-side apply" ? listLostChanges(base, deployed, result) : [];
+  // A patch that removes one copy of an item removes the other too.
+  const lostCopies = (twist === "duplicate item" ? listFields(mine) : []).filter(
+    ({ path, ancestors }) =>
+      ancestors[0]?.endsWith(".env") && readPrintedPath(theirs, path) && !readPrintedPath(result, path),
+  );
   return [
+    ...lostCopies.map((field): Surprise => ({ ...field, outcome: "not arriving" })),
     ...lostExtras
       .filter(({ path }) => path.endsWith("example.test/team") && readPrintedPath(theirs, path) === "shop")
       .map((field): Surprise => ({ ...field, outcome: "undone" })),

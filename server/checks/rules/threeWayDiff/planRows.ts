@@ -33,7 +33,7 @@ import { describeNestedNotation } from "../../../../shared/ownership/wording/cha
 import { containerListNames, findContainerIndex } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
-import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { identifyPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { isDeclaredElsewhere, leavesOwnItems, needsWholeFile, rateRow } from "./severity.ts";
 
@@ -78,7 +78,7 @@ export function listPlanRows(snapshot: Snapshot): readonly PlanRow[] | undefined
   const whole = { path: [], before: liveObject, after: predictStoredResult(snapshot) };
   const { type } = snapshot.kind;
   const orderRows = listReorderedLists(whole, type).map(({ path }) => createSummaryRow(path, "new order"));
-  return [...rows, ...orderRows].map((row) => ({
+  return [...withoutRepeatedRows(rows), ...orderRows].map((row) => ({
     ...row,
     ...markOtherContainers([whole.before, whole.after], row.path, type),
   }));
@@ -177,10 +177,19 @@ function toPlanRows(
     const after = rows[0].isChanged ? valueAtPath(predictStoredResult(snapshot), path, snapshot.kind.type) : undefined;
     planRows.unshift({ ...common, before: live, after: stays ? live : after });
   }
-  if (planRows.length === 1) return planRows;
-  // Equal copies of a list item that end alike share a row.
-  const copies = groupBy(planRows, ({ before = null, after = null }) => printContent([before, after]));
-  return [...copies.values()].map(([first]) => first);
+  return planRows;
+}
+
+/**
+ * Equal copies of a list item that end alike share a row. So do the parts of an item that goes as a whole, of which
+ * only some may be contested.
+ */
+function withoutRepeatedRows(rows: readonly PlanRow[]): readonly PlanRow[] {
+  return [...groupBy(rows, ({ path }) => identifyPath(path)).values()].flatMap((atPath) => {
+    if (atPath.length === 1) return atPath;
+    const equalRows = groupBy(atPath, ({ before = null, after = null }) => printContent([before, after]));
+    return [...equalRows.values()].map((equal) => equal.find(isContestedRow) ?? equal[0]);
+  });
 }
 
 function mayUndoUnseenRemoval(snapshot: Snapshot, row: DiffRow): boolean {
