@@ -91,10 +91,14 @@ spec:
       "a client-side entry that kubectl would take over",
       conflict({ annotation: lastApplied("@kubectl-client-side-apply=Update") }),
     ],
-    ["a last-applied annotation without an owner", conflict({ annotation: lastApplied("") })],
   ])("only the flag is given for %s", async (_, fixture) =>
     expect(await readApplyLine(fixture.replace("image: reg", "image: $0reg"))).toBe("--force-conflicts"),
   );
+
+  test("a last-applied annotation without an owner makes kubectl take nothing over, so the command is given", async () =>
+    expect(await readApplyLine(conflict({ annotation: lastApplied("") }).replace("image: reg", "image: $0reg"))).toBe(
+      command("--field-manager=team-cd "),
+    ));
 
   test("says which items it drops, and that a name does not show whether they return", async () => {
     const head = 'kind: PodTemplate\nmetadata:\n  resourceVersion: "7"\ntemplate:\n  spec:\n    tolerations:';
