@@ -9,6 +9,7 @@ import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { isCollection, isList, isMap, stringAt } from "../../../shared/fieldpath/value.ts";
+import { listLeaves } from "../../../shared/hunks/pairItems.ts";
 import { type Intent, orderIntents } from "../../../shared/intents.ts";
 import { differsOnlyInNotation } from "../../../shared/ownership/model/compareValues.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
@@ -199,8 +200,13 @@ export function orderChoices(dispute: Dispute, recommended?: Intent): readonly I
 /** Whether a merge keeps a part of the file that the live value lacks, and nothing shows which side changed that. */
 export function mayRestoreRemovedPart({ snapshot, kind, field }: Dispute): boolean {
   if (kind !== "conflict" && kind !== "overwrite") return false;
-  if (findFieldBase(snapshot, field.path).kind === "proven") return false;
-  return listFieldHunks(snapshot, field).some(({ live }) => live === undefined);
+  const base = findFieldBase(snapshot, field.path);
+  if (base.kind === "proven" || !listFieldHunks(snapshot, field).some(({ live }) => live === undefined)) return false;
+  // A part that no earlier version of the file had is the user's own addition.
+  const liveLeaves = new Set(listLeaves(field.live ?? null));
+  const missingLeaves = new Set(listLeaves(field.sent ?? null).filter((leaf) => !liveLeaves.has(leaf)));
+  const hadMissingPart = (value: Value): boolean => listLeaves(value).some((leaf) => missingLeaves.has(leaf));
+  return base.candidates.length === 0 || base.candidates.some(hadMissingPart);
 }
 
 /** Whether the live value has all of the user's items, and the user has removed none that it would bring back. */

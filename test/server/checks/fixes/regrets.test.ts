@@ -97,7 +97,7 @@ describe("the user replaces a list item while an operator has added one", () => 
     fixture.open(uri, edited);
     const { message, fixes } = await readMenu(fixture, "users");
     expect(message).toContain('"mq-operator" owns users, an atomic list, and the file lacks ledger and monitoring');
-    expect(listUsers(applyEdits(edited, editsOf(fixes[0])))).toEqual(["checkout", "refunds", "ledger", "monitoring"]);
+    expect(listUsers(applyEdits(edited, editsOf(fixes[1])))).toEqual(["checkout", "refunds", "ledger", "monitoring"]);
   });
 });
 
