@@ -86,7 +86,7 @@ test("a changed severity applies at once, without rereading live objects", async
   session.dispose();
 });
 
-test("a hover shows the live object's current age, and a watched object stays fresh", async () => {
+test("a hover shows the age of the last answer, also for a watched object", async () => {
   const { session, open, clock, watched } = startCounting();
   open("web.yaml", manifest);
   await session.waitForLiveReads("web.yaml");
@@ -101,7 +101,7 @@ test("a hover shows the live object's current age, and a watched object stays fr
   watched.get("web")?.onFreshnessChange(true);
   expect(await hover()).toContain("read just now");
   clock.now += 3 * hour;
-  expect(await hover()).toContain("read just now");
+  expect(await hover()).toContain("read 3 hours ago");
   session.dispose();
 });
 
