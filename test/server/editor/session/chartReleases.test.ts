@@ -53,7 +53,7 @@ test("each values file shows its own release, and the chart has a lens for each"
   const titlesOf = async (name: string): Promise<readonly string[]> =>
     (await fixture.session.getLenses(name)).map(({ title }) => title);
   expect([await countErrors(fixture, prod), await countErrors(fixture, dev)]).toEqual([1, 0]);
-  expect(await titlesOf(prod)).toEqual(["Upgrade of shop will fail: 1 conflict"]);
+  expect(await titlesOf(prod)).toEqual(["Upgrade of shop in prod will fail: 1 conflict"]);
   expect(await titlesOf("shop/values.yaml")).toEqual([
     expect.stringMatching(/^Upgrade of shop in dev: /),
     "Upgrade of shop in prod will fail: 1 conflict",
