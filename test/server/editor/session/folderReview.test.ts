@@ -45,7 +45,9 @@ const listAppliedFiles = (line = ""): readonly string[] => line.match(/\w+\.yaml
 test("the review names a failing sibling, and its verdict and command cover only its own file", async () => {
   const { review } = await openFolder({ "api.yaml": printConfig("api"), "db.yaml": printConfig("db", "theirs") });
   const { verdict, siblings, applyLine } = await review({ web: "keep-mine" });
-  expect(verdict?.text).toBe("The apply of web.yaml will succeed if you apply once with --force-conflicts");
+  expect(verdict?.text).toBe(
+    "The apply of web.yaml will succeed if you apply once with --force-conflicts, and overwrite 1 value of others",
+  );
   expect(siblings).toEqual({ names: ["api.yaml"], areIncluded: false });
   expect(listAppliedFiles(applyLine)).toEqual(["web.yaml"]);
 });
