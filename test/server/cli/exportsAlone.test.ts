@@ -51,7 +51,7 @@ describe.each(["-f x.yaml", "-f x.yaml --live x.yaml", "-f ."])("%s", (flags) =>
   test("fix --unowned cleans it, and does not promise that the apply succeeds", async () => {
     const { code, stderr, read } = await run(`fix --unowned --write ${flags}`, { "x.yaml": deployment });
     expect(parse(read("x.yaml"))).toEqual(cleanDeployment);
-    expect(stderr).toContain("the apply is not fully checked");
+    expect(stderr).toMatch(/^(?:Not known whether the apply|Nothing was checked)/m);
     expect(code).toBe(0);
   });
 

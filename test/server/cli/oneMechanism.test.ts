@@ -159,7 +159,7 @@ describe("a sidecar that its injector has updated", () => {
   ])("is removed from %s as a whole", async (_, file) => {
     const { edited, output } = await setUp(file, live).write("fix --unowned");
     expect(edited["base/web.yaml"], output).toMatch(/image: app:1.*\n$/);
-    expect(output).toContain("will succeed");
+    expect(output).toContain("Nothing changes");
   });
 
   test("is one row of an export's review, and starts as removed", async () => {
