@@ -12,9 +12,11 @@ interface Piece extends Range {
   readonly looksRandom: boolean;
 }
 
-/** Cloud providers' ids, the parts of a uid and the suffixes of generated names are shorter, and in one case. */
-const minSingleCaseLength = 20;
-const minMixedCaseLength = 16;
+/** The parts of a uid and the suffixes of generated names are shorter. */
+const minLength = 16;
+
+/** Below this length, letters of one case may be words that are run together, and hexadecimal digits a cloud's id. */
+const minUnambiguousLength = 20;
 
 /** A random text has a word of this length by chance, so such a word does not end it. */
 const maxChanceWordLength = 4;
@@ -53,15 +55,16 @@ function splitAtWords(pieces: readonly Piece[]): readonly (readonly Piece[])[] {
 /** Separators are part of a token in base64. Between pieces of one case, they join the parts of a name. */
 function selectSecretParts(group: readonly Piece[]): readonly Range[] {
   const isMixedCase = group.some(({ text }) => /[a-z]/.test(text) && /[A-Z]/.test(text));
-  if (!isMixedCase) return group.filter(({ text }) => text.length >= minSingleCaseLength);
+  if (!isMixedCase)
+    return group.filter(({ text }) => text.length >= (/\d/.test(text) ? minLength : minUnambiguousLength));
   const length = group.reduce((sum, { text }) => sum + text.length, 0);
-  return length < minMixedCaseLength ? [] : [{ start: group[0]?.start ?? 0, end: group.at(-1)?.end ?? 0 }];
+  return length < minLength ? [] : [{ start: group[0]?.start ?? 0, end: group.at(-1)?.end ?? 0 }];
 }
 
 /** Whether a piece is a number, or mostly words: `8080`, `persistentvolumeclaims`, `Http2ProtocolOptions`. */
 function isWords(piece: string): boolean {
   const withoutFiller = piece.replace(fillerPattern, "");
-  if (withoutFiller !== piece && withoutFiller.length < minMixedCaseLength) return true;
+  if (withoutFiller !== piece && withoutFiller.length < minLength) return true;
   const rest = withoutFiller.replace(datePattern, "");
   if (/^(?:\d*|[A-Z]?[a-z]{1,7}|[A-Z]{1,7})$/.test(rest)) return true;
   if (/\d{5}/.test(rest)) return false;
@@ -81,9 +84,9 @@ function canBeSpoken(segment: string): boolean {
   return segment.length >= 3 && vowelCount * 6 >= segment.length && !/[^aeiouy]{6}|q[^ul]|[jvx][jkqxz]/i.test(segment);
 }
 
-/** Whether the piece in this range is a digest, a commit, or part of an image or of a host's name. */
+/** Whether the piece in this range is a digest, a commit, the id of a resource, or part of an image or of a host's name. */
 function isKnownId(text: string, { start, end }: Range, isIdentifier: boolean): boolean {
-  if (end - start < minSingleCaseLength) return false;
+  if (end - start < minLength) return false;
   const piece = text.slice(start, end);
   const isHex = /^(?:g?[\da-f]+|[\dA-F]+)$/.test(piece);
   if (!isHex && /[A-Z]/.test(piece)) return false;
@@ -95,6 +98,8 @@ function isKnownId(text: string, { start, end }: Range, isIdentifier: boolean): 
     /^[a-z\d-]*(?:\.[a-z\d-]+){2}/.test(text.slice(end, end + maxContextLength));
   if (isImageTag || isHostLabel) return true;
   if (!isHex) return false;
+  // The id of a resource in a cloud follows its type: `subnet-0123456789abcdef0`.
+  if (piece.length < minUnambiguousLength && /\w[-_/]$/.test(before)) return true;
   const name = /([\w./-]+)["']? ?[:=] ?["']?[\w.+-]*$/.exec(before)?.[1];
   if (name === undefined ? isIdentifier && !word.includes("://") : namesIdentifier(name)) return true;
   // As many digits are a token behind a prefix such as `sgp_`, and a signature in a query.

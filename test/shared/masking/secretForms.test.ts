@@ -22,6 +22,8 @@ const uid = "550e8400-e29b-41d4-a716-446655440000";
 
 test.each([
   ["*", random],
+  ["*", generate(16)],
+  ["*", ["a8f3k1m9q", "7z4x6b2c5"].join("")],
   ["*", generate(32)],
   ["*", digest],
   ["*", `${generate(43, "base64")}=`],
