@@ -188,10 +188,13 @@ export function mayOverwriteUnknownEdit({ snapshot, kind, field }: Dispute): boo
   return listPossibleBases(snapshot, path).length === 0;
 }
 
-/** Without a base, a merge is the union of both sides, which brings back what they removed. So it is not first. */
+/**
+ * Without a base, a merge is the union of both sides, which brings back what they removed. So it is not first, unless
+ * Take theirs would drop a known edit.
+ */
 export function orderChoices(dispute: Dispute, recommended?: Intent): readonly Intent[] {
   const intents = orderIntents(recommended);
-  if (recommended === "merge" || !mayRestoreRemovedPart(dispute)) return intents;
+  if (recommended === "merge" || dispute.authorship.hasOwnEdit || !mayRestoreRemovedPart(dispute)) return intents;
   return intents
     .filter((intent) => intent !== "merge")
     .flatMap((intent) => (intent === "leave" ? ["merge", intent] : intent));
