@@ -187,12 +187,7 @@ test("the first fix of a shared list keeps both sides' changes, and the next app
       fc.pre(edited.length > 0);
       const shared = write(apply(snapshot), path, prepends ? [theirs, ...items] : [...items, theirs], "pool-operator");
       const conflicting = edit(shared, path, edited, base);
-      // Only the release proves the base, and without one Merge is not first.
-      const { message, first, offers } = readMenu(
-        conflicting,
-        path,
-        ({ dropsEdit }) => base === "released" || !dropsEdit,
-      );
+      const { message, first, offers } = readMenu(conflicting, path);
       expect(message).toMatch(/"pool-operator" added [^,]*theirs[^,]* to /);
       const applied = apply(takeAndApply(conflicting, path, first));
       const stored = readField(applied, readLive(applied).object, path);
