@@ -137,8 +137,8 @@ export const sentences: readonly Sentence[] = [
   ["C13a", "the hover names two owners", "Also set by kubectl apply", "kubectl-client-side-apply (Update)"],
   [
     "C13b",
-    "the key is deleted only if kubectl applies, since it takes the fields over",
-    "Apply will delete … if kubectl applies it",
+    "the key is deleted, since kubectl takes the fields over",
+    "Apply will delete … left over from a client-side apply",
   ],
   [
     "C15",

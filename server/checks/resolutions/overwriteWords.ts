@@ -39,6 +39,6 @@ export function describeOverwrite(dispute: Dispute, name: string): string {
   const gained =
     hunks.length === 1 && added !== undefined && changes.addedNames.length === 1
       ? (changes.nestedItems?.get(added)?.ownName ?? added)
-      : formatCount(hunks.length, changes.noun);
+      : formatCount(hunks.length, changes.addedNames.length === hunks.length ? changes.noun : "more field");
   return `gets ${gained}${back} in ${name}`;
 }
