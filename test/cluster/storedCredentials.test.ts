@@ -179,12 +179,22 @@ test("an object that a credential decides on is not taken for deleted", async ()
 });
 
 test.each([
-  ["a schema", { "values.schema.json": '{"properties": {"password": {"pattern": "^Zq7"}}}' }],
-  ["a check", { "templates/check.yaml": '{{ if ne (len .Values.password) 17 }}{{ fail "wrong length" }}{{ end }}' }],
-  ["a function", { "templates/check.yaml": '{{ $_ := index (splitList "-" .Values.password) 2 }}' }],
-])("%s that rejects only the stand-in is no error of the chart", async (_, files) => {
+  ["a schema", { "values.schema.json": '{"properties": {"password": {"pattern": "^Zq7"}}}' }, []],
+  [
+    "a check",
+    { "templates/check.yaml": '{{ if ne (len .Values.password) 17 }}{{ fail "wrong length" }}{{ end }}' },
+    [],
+  ],
+  // Nothing is rendered then, so it is not known that the PVC stays.
+  [
+    "a function",
+    { "templates/check.yaml": '{{ $_ := index (splitList "-" .Values.password) 2 }}' },
+    ["chart/Chart.yaml:1 warning removes-object"],
+  ],
+])("%s that rejects only the stand-in is no error of the chart", async (_, files, expectedFindings) => {
   const { check } = await install(files);
-  const { findings, stderr } = await check();
-  expect(findings).toEqual([]);
-  expect(stderr).not.toContain("Correct this");
+  const { findings, stdout, stderr } = await check();
+  expect(findings).toEqual(expectedFindings);
+  expect(stdout + stderr).not.toContain("Correct this");
+  if (expectedFindings.length > 0) expect(await check("--read-release")).toMatchObject({ code: 0, findings: [] });
 });
