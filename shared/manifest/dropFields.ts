@@ -152,11 +152,17 @@ function removeEntries(
 /** Finds the name of a YAML anchor that is defined within the entry and used outside of it. */
 function findAnchorUsedOutsideEntry(entry: CollectionEntry): string | undefined {
   const isOutside = (use: YamlNode): boolean => use.start < entry.start || use.end > entry.value.end;
-  const listNodes = ({ key, value }: CollectionEntry): readonly YamlNode[] => {
-    const nodes: readonly YamlNode[] = key === undefined ? [value] : [key, value];
-    return nodes.flatMap((node) => ("entries" in node ? [node, ...node.entries.flatMap(listNodes)] : node));
-  };
-  return listNodes(entry).find(({ uses }) => uses.some(isOutside))?.anchor;
+  const findInEntry = ({ key, value }: CollectionEntry): YamlNode | undefined =>
+    (key && findInNode(key)) ?? findInNode(value);
+  function findInNode(node: YamlNode): YamlNode | undefined {
+    if (node.uses.some(isOutside)) return node;
+    for (const child of "entries" in node ? node.entries : []) {
+      const found = findInEntry(child);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+  return findInEntry(entry)?.anchor;
 }
 
 /** Builds the text edits that delete the removed entries from a YAML tree, in text order and without overlaps. */

@@ -7,7 +7,7 @@
 import { normalizeAsServerStores, quantityTypeName } from "../../apply/asStored.ts";
 import { compareQuantities, isSameQuantity } from "../../apply/quantity.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
-import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isCollection, isList, isMap, type Value } from "../../fieldpath/value.ts";
 import { readMaskedByteLength } from "../../masking/tokens.ts";
 import { isBase64SchemaField } from "../../schema/base64Fields.ts";
@@ -16,10 +16,34 @@ import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../../schema/resolve.ts";
 import { typeAtPath } from "../../typed/atPath.ts";
 import { groupItemsByPathElement } from "../../typed/listItem.ts";
+import { memoize } from "../../util/collections.ts";
 import { type DefaultsContext, withDefaults } from "./defaults.ts";
 
 /** Explains how two equivalent values differ in notation. Returns undefined if they are identical or not equivalent. */
 export function findNotationDifferences(
+  context: DefaultsContext,
+  path: FieldPath,
+  live: Value,
+  sent: Value,
+): readonly NotationDifference[] | undefined {
+  if (!isCollection(live) || !isCollection(sent)) return compareNotation(context, path, live, sent);
+  const results = getComparisons(context)(live);
+  const known = results.get(sent);
+  if (known !== undefined && equalPaths(known.path, path)) return known.causes;
+  const causes = compareNotation(context, path, live, sent);
+  results.set(sent, { path, causes });
+  return causes;
+}
+
+interface Comparison {
+  readonly path: FieldPath;
+  readonly causes: readonly NotationDifference[] | undefined;
+}
+
+/** Many rules compare the same two versions of an atomic value, and each comparison copies it to add its defaults. */
+const getComparisons = memoize((_: DefaultsContext) => memoize((_live: object) => new WeakMap<object, Comparison>()));
+
+function compareNotation(
   context: DefaultsContext,
   path: FieldPath,
   live: Value,

@@ -7,7 +7,7 @@
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import { fieldPath } from "../../fieldpath/pathElement.ts";
+import { equalPaths, fieldPath } from "../../fieldpath/pathElement.ts";
 import {
   fromPlainJson,
   isList,
@@ -69,12 +69,26 @@ export function findServerDefault(context: DefaultsContext, path: FieldPath, sib
  * Applies defaults recursively, as the server does; `isCertain` is true if none was unknown. A subtree equal to
  * `live` is already defaulted. An unknown default inside an atomic value is assumed to keep its live value.
  */
-export function withDefaults(
-  context: DefaultsContext,
-  path: FieldPath,
-  value: Value,
-  live?: Value,
-): { readonly value: Value; readonly isCertain: boolean } {
+export function withDefaults(context: DefaultsContext, path: FieldPath, value: Value, live?: Value): DefaultedValue {
+  if (live !== undefined || !isList(value)) return computeDefaults(context, path, value, live);
+  const known = getDefaultedLists(context).get(value);
+  if (known !== undefined && equalPaths(known.path, path)) return known.result;
+  const result = computeDefaults(context, path, value);
+  getDefaultedLists(context).set(value, { path, result });
+  return result;
+}
+
+interface DefaultedValue {
+  readonly value: Value;
+  readonly isCertain: boolean;
+}
+
+/** Each version of an atomic list is compared with several others, and adding its defaults copies all of its items. */
+const getDefaultedLists = memoize(
+  (_: DefaultsContext) => new WeakMap<ValueList, { readonly path: FieldPath; readonly result: DefaultedValue }>(),
+);
+
+function computeDefaults(context: DefaultsContext, path: FieldPath, value: Value, live?: Value): DefaultedValue {
   const type = typeAtPath(context.kind.type, path);
   if (type === undefined || context.kind.schemaSource === "deduced") return { value, isCertain: false };
   const defaulter = { context, isBuiltIn: isBuiltInKind(context.object), isCertain: true };

@@ -17,7 +17,7 @@ function printPolicy(cidrs: readonly string[], metadata: object = {}): string {
 }
 
 /** Both the cluster and the file have gained a range since the last apply. */
-async function countComparisons(rangeCount: number): Promise<number> {
+async function countCallsInResolve(name: string, rangeCount: number): Promise<number> {
   const ranges = Array.from({ length: rangeCount }, (_, index) => `10.0.${index}.0/24`);
   const entry = { apiVersion: "networking.k8s.io/v1", fieldsType: "FieldsV1" };
   const live = printPolicy([...ranges, "192.0.2.0/24"], {
@@ -27,12 +27,19 @@ async function countComparisons(rangeCount: number): Promise<number> {
     ],
   });
   const { root } = repositoryWith({ "app.json": printPolicy([...ranges, "198.51.100.0/24"]), "live.json": live });
-  return countCalls("equalValues", async () => {
+  return countCalls(name, async () => {
     const { stdout } = await cli("resolve -f app.json --live live.json -o json", { cwd: root });
     expect(stdout).toContain('"merge"');
   });
 }
 
 test("ten times the ranges of a policy take about ten times the comparisons", async () => {
-  expect(await countComparisons(200)).toBeLessThan(12 * (await countComparisons(20)));
+  expect(await countCallsInResolve("equalValues", 200)).toBeLessThan(
+    12 * (await countCallsInResolve("equalValues", 20)),
+  );
+});
+
+// Without sharing, it takes about 96,000 calls.
+test("the rules share the defaulted copies of a list", async () => {
+  expect(await countCallsInResolve("applyDefaults", 200)).toBeLessThan(50_000);
 });
