@@ -1,7 +1,9 @@
 /** Setting and removing any field of an overlay or a chart, rendered by the real kubectl and Helm. */
+
 import path from "node:path";
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
+import type { Effect } from "../../server/applyPlan/edits/judge/policy.ts";
 import { fromPlainJson, isCollection, isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { changeFieldInUnit, type UnitChange } from "../support/changeFields.ts";
 import { randomChange } from "../support/randomChanges.ts";
@@ -47,7 +49,12 @@ test("an overlay renders the intended object, and a shared base stays as it is",
         change: field,
         live: expected,
       });
-      expect(result).toMatchObject({ effects: [] });
+      // A patch may say what it does to later edits of the base, and has no other effect.
+      expect(result).toMatchObject({
+        effects: expect.toSatisfy((effects: readonly Effect[]) =>
+          effects.every(({ hazard }) => hazard === "overridesBase"),
+        ),
+      });
       expect(withoutEmptyValues(after ?? null), JSON.stringify(texts)).toEqual(expected);
       expect(isShared && "base/web.yaml" in texts).toBe(false);
     }),

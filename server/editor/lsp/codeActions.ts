@@ -17,7 +17,7 @@ import type { LspHandlerContext } from "./feature.ts";
 import { toCodeAction, toFixAllAction } from "./fixActions.ts";
 import { listOfferActions } from "./offerActions.ts";
 import { fixAllActionKind, fromProtocolRange, readRequestedActionKinds, removeUnownedActionKind } from "./protocol.ts";
-import { listRemoveAllActions, listSingleRemovalActions } from "./removalActions.ts";
+import { listRemoveAllActions, listSingleRemovalActions, removeUnownedData } from "./removalActions.ts";
 import { toCodeActionEdit } from "./workspaceEdits.ts";
 
 export function handleCodeActions(context: LspHandlerContext): void {
@@ -37,7 +37,14 @@ export function handleCodeActions(context: LspHandlerContext): void {
     if (removal === undefined || (!hasRows(removal) && removal.choices === undefined)) return [];
     const title = getRemoveUnownedTitle(removal);
     if (clientAbilities.isOwnExtension)
-      return [{ title: `${title}…`, kind, command: { title, command: reviewCommand, arguments: [scope] } }];
+      return [
+        {
+          title: `${title}…`,
+          kind,
+          data: removeUnownedData,
+          command: { title, command: reviewCommand, arguments: [scope] },
+        },
+      ];
     const tickedCount = new Set([
       ...removal.fields.filter(({ state }) => state === "ticked").map(({ id }) => id),
       ...removal.disputes.filter(({ finding }) => finding.dispute.chosen !== undefined).map(({ fieldId }) => fieldId),
@@ -46,7 +53,9 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const edit = toCodeActionEdit(document, removal, clientAbilities);
     const place =
       scope.unit === undefined || removal.unitName === undefined ? "" : ` in ${toSanitizedLine(removal.unitName)}`;
-    return [{ title: `${title}${place} (${formatCount(tickedCount, "field")})`, kind, ...edit }];
+    return [
+      { title: `${title}${place} (${formatCount(tickedCount, "field")})`, kind, data: removeUnownedData, ...edit },
+    ];
   }
 
   /** A refusal comes after everything that can be picked. */

@@ -34,6 +34,8 @@ interface ClickedFields {
   readonly findings: readonly ContestedFinding[];
 }
 
+export const removeUnownedData: QuickFixData = { fix: "remove-unowned" };
+
 function findFinding({ findings }: ClickedFields, field: LocatedUnownedField): ContestedFinding | undefined {
   return findings.find(({ range, path }) => rangesTouch(range, field.range) && path.length <= field.path.length);
 }
@@ -103,8 +105,7 @@ export function listRemoveAllActions(
   if (count === 0) return [];
   // The other files of an overlay or a release are searched only once the review opens.
   const title = getRemoveUnownedTitle(removal) + (removal.unitName === undefined ? ` (${count})` : "");
-  const data: QuickFixData = { fix: "remove-unowned" };
-  return [{ ...toReviewAction(title, clicked, new Map(), fields.flatMap(toRowIds)), data }];
+  return [{ ...toReviewAction(title, clicked, new Map(), fields.flatMap(toRowIds)), data: removeUnownedData }];
 }
 
 /** The review covers a whole overlay or release, since a single unresolved conflict still fails its apply. */
