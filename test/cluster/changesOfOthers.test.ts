@@ -148,7 +148,7 @@ test("a text is merged by lines, after which only a force without a question is 
   edit("timeout 30", "timeout 60");
   expect((await run("resolve --server-side")).stdout).toMatch(/\[take-theirs\].*\n +drops your edit/);
   expect(await runJson("resolve --server-side --yes --write")).toMatchObject({ fields: [{ chosen: "merge" }] });
-  expect((await run("check --server-side")).stdout).toContain("the file has all of their changes");
+  expect((await run("check --server-side --verbose")).stdout).toContain("the file has all of their changes");
   expect(await runJson("resolve --server-side")).toMatchObject({ resolved: true, fields: [{ chosen: "keep-mine" }] });
   await apply("--server-side --force-conflicts");
   expect((await get("ConfigMap")).data.conf).toBe(base.replace("2", "8").replace("30", "60"));
@@ -175,7 +175,7 @@ test("a route in a nested list is named, and take-theirs keeps it", async () => 
   const ingress = { apiVersion: "networking.k8s.io/v1", kind: "Ingress", spec: { rules: toRules("/api") } };
   const { apply, get, patch, run } = await deploy("route", [ingress], "--server-side");
   await patch("Ingress", "merge", { spec: { rules: toRules("/api", "/webhooks") } });
-  expect((await run("check --server-side")).stdout).toContain('which removes the path "/webhooks"');
+  expect((await run("check --server-side --verbose")).stdout).toContain('which removes the path "/webhooks"');
   expect((await run("resolve --server-side --choose rules=take-theirs --write")).code).toBe(0);
   await apply();
   expect((await get("Ingress")).spec.rules).toEqual(toRules("/api", "/webhooks"));

@@ -58,7 +58,7 @@ test("Flux patches a generated manifest that no kustomization lists", async () =
     { "flux.yaml": fluxKustomization, "apps/web.yaml": generated },
     byFlux,
   );
-  expect(await run("check -f apps")).toContain("add a patch in flux.yaml");
+  expect(await run("check -f apps --verbose")).toContain("add a patch in flux.yaml");
   await run("resolve -f apps --yes --write");
   expect(listEdited()).toEqual(["flux.yaml"]);
   expect(parse(read("flux.yaml")).spec.patches).toMatchObject([{ target: { name: "web", namespace: "shop" } }]);
