@@ -1,7 +1,6 @@
 /** Finds units from the index alone. A deployer object that several overlays build is one unit for each of them. */
 
 import path from "node:path";
-import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
 import {
   type AppliedFolder,
@@ -11,7 +10,8 @@ import {
   selectReleasesUsingFile,
   type WorkspaceFiles,
 } from "../../io/files/public.ts";
-import { type ApplyUnit, findReleasePlace, type ReleaseLocation, type ReleaseRequest } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, findReleasePlace, type ReleaseRequest } from "../deployers/applyUnit.ts";
+import { locateDeclaredRelease } from "../deployers/declaredRelease.ts";
 import {
   createConfiguredUnit,
   createReleaseUnit,
@@ -224,12 +224,4 @@ export function matchesOverlay(unit: ApplyUnit, overlayPath: string): boolean {
       (source.kind === "kustomization" && source.folder === overlayPath) ||
       ((declaration !== undefined || source.kind === "files") && isWithin(declaredAt.file, overlayPath)),
   );
-}
-
-/** Empty unless a helmfile or a HelmRelease declares the unit. */
-function locateDeclaredRelease({ tool, name, value }: ApplyDeclaration): readonly ReleaseLocation[] {
-  if (tool === "helmfile") return [{ name, namespace: stringAt(value, "namespace") }];
-  return stringAt(value, "kind") === "HelmRelease"
-    ? [{ name, namespace: stringAt(value, "metadata", "namespace") }]
-    : [];
 }

@@ -72,6 +72,12 @@ export interface Trial {
 
 export interface TriedChoice extends WrittenChoice, Outcome {}
 
+/** Writes and approves the edit of one choice that has passed its trial together with others. */
+export async function approveAlone(choice: TriedChoice): Promise<ReturnType<typeof approve>> {
+  const written = await writeChoices([choice], []);
+  return "failure" in written ? written : approve(written.files, choice.effects, choice.policy);
+}
+
 /**
  * Simulates the apply with the chosen resolutions, on top of the `earlier` steps.
  *

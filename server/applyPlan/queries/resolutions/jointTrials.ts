@@ -7,11 +7,9 @@
 import type { Intent } from "../../../../shared/intents.ts";
 import { getOrCompute, groupBy } from "../../../../shared/util/collections.ts";
 import { type Dispute, listProposals, type Proposal } from "../../../checks/resolutions/public.ts";
-import { approve } from "../../edits/judge/approve.ts";
-import { type Trial, type TriedChoice, tryChoices } from "../../edits/judge/trial.ts";
+import { approveAlone, type Trial, type TriedChoice, tryChoices } from "../../edits/judge/trial.ts";
 import { hasUnitToEdit, isEditedInPlace } from "../../edits/scope.ts";
 import type { Choice, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
-import { writeChoices } from "../../edits/writeChoices.ts";
 import type { ResolutionRequest } from "../../types/resolutions.ts";
 
 export interface TriedResolution {
@@ -96,8 +94,7 @@ function holdsForEach({ choices, preview }: Trial): boolean {
 
 /** Gives a part the edit of its own field in place of the whole group's. Empty if that edit must be tried alone. */
 async function writeAlone({ choice, trial }: TriedResolution): Promise<readonly TriedResolution[]> {
-  const written = await writeChoices([choice], []);
-  const approval = "failure" in written ? written : approve(written.files, choice.effects, choice.policy);
+  const approval = await approveAlone(choice);
   if ("failure" in approval) return [];
   return [{ choice, trial: { ...trial, preview: { ...trial.preview, files: approval.files } } }];
 }
