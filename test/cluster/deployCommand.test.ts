@@ -56,7 +56,7 @@ test("on a terminal, the stored values are used without a question", async () =>
       variables: release.variables,
       ask: (question) => expect.unreachable(question),
     });
-  expect(await check("")).toMatchObject({ ...clean, stderr: expect.stringContaining("with the stored values") });
+  expect(await check("")).toMatchObject({ ...clean, stdout: expect.stringContaining("with the stored values") });
   expect((await check("--read-release=false ")).stdout).toContain("Add --read-release");
 });
 
