@@ -1,9 +1,7 @@
 /** The last resort of a goal in a release: a patch in its post-renderer, which may change nothing else. */
 
-import { formatList } from "../../../../shared/util/text.ts";
 import type { Candidate } from "../candidate.ts";
-import type { Attempt, Goal, SearchScope } from "../goal.ts";
-import type { Effect } from "../judge/policy.ts";
+import type { Goal, SearchScope } from "../goal.ts";
 import type { SearchResult } from "../search.ts";
 import { searchEdit } from "../search.ts";
 
@@ -14,11 +12,7 @@ export async function searchPatch<Tried extends Candidate>(
   patches: readonly Tried[],
 ): Promise<SearchResult<Tried> | undefined> {
   if (patches.length === 0) return undefined;
-  const listEffects = (attempt: Attempt<Tried>): readonly Effect[] =>
-    (goal.listEffects?.(attempt) ?? []).map((effect) =>
-      effect.names ? { hazard: "overreach", text: `${introduce()} change ${formatList(effect.names)}` } : effect,
-    );
-  const found = await searchEdit(scope, { ...goal, introduce, listEffects, isExact: () => true }, patches);
+  const found = await searchEdit(scope, { ...goal, introduce, isExact: () => true }, patches);
   if (!("refusals" in found)) return found;
   const refusal = found.misses.at(-1)?.refusal;
   const miss = refusal ? `a post-renderer fails: ${refusal.message}` : "a post-renderer's patch does not change it";
