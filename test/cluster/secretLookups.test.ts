@@ -134,7 +134,7 @@ test("a random value conflicts with another manager's value in a Secret", async 
     actions: { "Secret login": "fail" },
   });
   const { stdout } = await project.printReport(checkLine);
-  expect(stdout).toContain("<a new value>");
+  expect(stdout).toContain("✗ word  (known after apply)  conflicts with kubectl patch");
   expect(stdout).not.toContain("your edit");
   expect((await project.tryHelm("upgrade shop chart")).stderr).toContain('conflict with "kubectl-patch"');
 });
