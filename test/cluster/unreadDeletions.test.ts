@@ -107,7 +107,7 @@ test("the recipes of docs/ci.md fail a pull request that deletes a custom databa
   const action = parse(findDocumentedBlock("PLAN_KUBECONFIG")).at(-1).with;
   const gitlabScript: string = parse(findDocumentedBlock("codequality:"))["apply-plan"].script[0];
   const recipes = [
-    `-R -f ${action.path} --fail-on ${action["fail-on"]} ${action.args.trim().replaceAll("\n", " ")}`,
+    `-R -f ${action.path} ${action.args.trim().replaceAll("\n", " ")}`,
     /check (.*?) \$\{/.exec(gitlabScript)?.[1],
   ].map((flags) => `${flags} --changed-since HEAD~1 --as system:serviceaccount:default:field-ownership`);
   const [actionRecipe = ""] = recipes;
