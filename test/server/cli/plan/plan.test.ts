@@ -115,8 +115,6 @@ describe("on a terminal", () => {
               | ^^^
             5 |   HOST: a
           Did you mean data?
-      ConfigMap web
-        - HOST  a
 
       The apply to shop (as saved) will fail.
       "
