@@ -116,7 +116,11 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     expect(await resolve(chart(`${repository.url}/`))).toMatchObject({ resolved: "1.0.0" });
     expect(await resolve(chart("@private", "1.1.0"))).toMatchObject({ resolved: "1.1.0" });
     repository.close();
+    // A name is looked up in Helm's local index, and only an address asks the repository for its index.
     expect(await createLoopbackResolver(env).resolve(chart("private", "2.0.0"))).toMatchObject(
+      missing(/not found in private index/, /helm repo update private/),
+    );
+    expect(await createLoopbackResolver(env).resolve(chart(repository.url, "2.0.0"))).toMatchObject(
       missing(/connection refused/),
     );
   });
