@@ -21,8 +21,11 @@ const minUnambiguousLength = 20;
 /** A random text has a word of this length by chance, so such a word does not end it. */
 const maxChanceWordLength = 4;
 
-/** Letters, digits, and what base64, percent-encoding and password generators put between them. */
-const runPattern = /[\w+/.~%!#$^*-]{16,}={0,2}/g;
+/**
+ * Letters, digits, and what base64, percent-encoding and password generators put between them.
+ * `{16,}` would overflow the stack on a huge text.
+ */
+const runPattern = /[\w+/.~%!#$^*-]{16}[\w+/.~%!#$^*-]*={0,2}/g;
 
 const uidPattern = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi;
 
@@ -77,7 +80,7 @@ function isWords(piece: string): boolean {
 const datePattern = /20\d\d[01]\d[0-3]\d(?:T?\d{4,6}Z?)?/;
 
 /** One letter many times, as an example writes `xxxxxxxx` for a token. */
-const fillerPattern = /([a-z])\1{7,}/gi;
+const fillerPattern = /([a-z])\1{7,1000}/gi;
 
 function canBeSpoken(segment: string): boolean {
   const vowelCount = segment.replace(/[^aeiouy]/gi, "").length;
@@ -100,7 +103,7 @@ function isKnownId(text: string, { start, end }: Range, isIdentifier: boolean): 
   if (!isHex) return false;
   // The id of a resource in a cloud follows its type: `subnet-0123456789abcdef0`.
   if (piece.length < minUnambiguousLength && /\w[-_/]$/.test(before)) return true;
-  const name = /([\w./-]+)["']? ?[:=] ?["']?[\w.+-]*$/.exec(before)?.[1];
+  const name = /(?<![\w./-])([\w./-]+)["']? ?[:=] ?["']?[\w.+-]*$/.exec(before)?.[1];
   if (name === undefined ? isIdentifier && !word.includes("://") : namesIdentifier(name)) return true;
   // As many digits are a token behind a prefix such as `sgp_`, and a signature in a query.
   return /^g?[\da-f]{40}$/.test(piece) && !/(?:_|[?&]\w+=)$/.test(before);

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
+import { findSecretForms } from "../../../shared/masking/secretForms.ts";
 import { maskLine, replaceMaskTokens } from "../../../shared/masking/tokens.ts";
 
 function hide(plain: unknown): unknown {
@@ -53,6 +54,16 @@ test.each(["hex", "base64", "base64url"] as const)(
     expect(keys.filter((key) => String(hide(key)).length > 12).length).toBeLessThanOrEqual(10);
   },
 );
+
+test.each([
+  ["", "1"],
+  ["", "x"],
+  ["ghp_", "x"],
+  ["Bearer ", "x"],
+  ["-----BEGIN", "x"],
+])("%j and ten million times %j overflow no stack", (start, filler) => {
+  expect(() => findSecretForms(start + filler.repeat(10_000_000), false)).not.toThrow();
+});
 
 test("an annotation, and a line that has a masked value already, are searched too", () => {
   const annotations = { a: random, b: `https://chat.example.com/${generate(32)}` };
