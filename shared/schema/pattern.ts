@@ -38,7 +38,7 @@ function countExpandedTokens(pattern: string): number {
   const groupStarts: number[] = [];
   let count = 0;
   let atomStart = 0;
-  for (const [token, min, max] of pattern.matchAll(/\\.|\[(?:\\.|[^\]\\])+\]|\{(\d+)(?:,(\d*))?\}|./gs)) {
+  for (const [token, min, max] of pattern.matchAll(/\\.|\[(?:\\.|[^\]\\])+\]?|\{(\d+)(?:,(\d*))?\}|./gs)) {
     if (min !== undefined) count += (count - atomStart) * Number(max || min);
     else if (token === "(") groupStarts.push(count);
     else atomStart = token === ")" ? (groupStarts.pop() ?? 0) : count++;
