@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CodeAction } from "vscode-languageserver";
 import type { Intent } from "../../shared/intents.ts";
-import { resolveFieldRequest } from "../../shared/protocol/review.ts";
+import { type ResolvedField, resolveFieldRequest } from "../../shared/protocol/review.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { clickResolution } from "../support/review.ts";
 import { show } from "./ask.ts";
@@ -93,7 +93,7 @@ test("after a program has added to an atomic list, Take theirs says that the nex
     `${patchPod("add", "tolerations/-", { key: "spot", operator: "Exists" })} --field-manager=node-tuner`,
     "tolerations",
   );
-  const resolved = await editor.connection.sendRequest(
+  const resolved: ResolvedField | null = await editor.connection.sendRequest(
     resolveFieldRequest,
     find("take-theirs").command?.arguments?.[0],
   );
