@@ -98,14 +98,6 @@ export function countActions(plans: readonly Plan[]): ActionCounts {
   return { ...counts, delete: counts.delete - listRecreatedMoves(plans).length };
 }
 
-export function countObjects(plans: readonly Plan[]): number {
-  return (
-    plans.reduce((sum, { objects }) => sum + objects.length, 0) -
-    listRecreatedMoves(plans).length -
-    listRepeatedObjects(plans).length
-  );
-}
-
 /** Counts the hooks that run now, and that no action counts. */
 export function countHooksToRun(plans: readonly Plan[]): number {
   return countMatching(
