@@ -35,7 +35,6 @@ export {
   actionLabels,
   countActions,
   countHooksToRun,
-  countObjects,
   describeDeferredChanges,
   formatActionCounts,
   getStoredKey,
