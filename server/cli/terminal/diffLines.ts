@@ -11,7 +11,6 @@ interface DiffLineOptions {
   readonly indent?: string;
   /** The lines that this choice discards are marked. */
   readonly chosen?: Intent | undefined;
-  readonly maxLinesPerSide?: number | undefined;
 }
 
 const colorsBySide = { theirs: "blue", mine: "green" } as const;
@@ -21,19 +20,16 @@ const sideWidth = "theirs  ".length;
 /** The lines are sanitized, and may have colours. */
 export function formatDiffLines(diff: FieldDiff | undefined, options: DiffLineOptions): readonly string[] {
   if (diff === undefined) return [];
-  const { indent = "  ", maxLinesPerSide } = options;
-  const shownLines = (["theirs", "mine"] as const).flatMap((side) =>
-    diff.lines.filter((line) => line.side === side).slice(0, maxLinesPerSide),
-  );
-  const omittedCount = diff.omittedCount + diff.lines.length - shownLines.length;
+  const { indent = "  " } = options;
+  const shownLines = (["theirs", "mine"] as const).flatMap((side) => diff.lines.filter((line) => line.side === side));
+  const { omittedCount } = diff;
   const rest = omittedCount === 0 ? [] : [`${" ".repeat(sideWidth)}and ${formatCount(omittedCount, "more line")}`];
   return [...shownLines.flatMap((line) => formatLineOrBlock(line, options)), ...rest].map((line) => indent + line);
 }
 
-/** A summary, which limits the lines, keeps each value on one. */
 function formatLineOrBlock(line: DiffLine, options: DiffLineOptions): readonly string[] {
   const { blockLines, label, side } = line;
-  if (blockLines === undefined || options.maxLinesPerSide !== undefined) return [formatLine(line, options)];
+  if (blockLines === undefined) return [formatLine(line, options)];
   const [text = "", ...rest] = label === undefined ? blockLines : [`${label}:`, ...blockLines.map((one) => `  ${one}`)];
   const firstLine = { ...line, label: undefined, text };
   const indentation = " ".repeat(sideWidth + formatDiffLinePrefix(firstLine).length);
