@@ -44,17 +44,17 @@ const attacks: Readonly<Record<string, Attack>> = {
   },
   "an endless loop": {
     files: { "templates/web.yaml": `${head}{{ range until 2000000000 }}{{ end }}` },
-    says: /^kubectl: |^failed: /,
+    says: /^tooLarge: helm was stopped|^failed: /,
   },
   "endless output": {
     files: { "templates/web.yaml": `${head}{{ range until 1000000 }}\n  a{{ . }}: {{ repeat 1000 "a" }}{{ end }}\n` },
-    says: /^kubectl: |^failed: /,
+    says: /^tooLarge: helm was stopped|^failed: /,
   },
   "recursive templates": {
     files: {
       "templates/web.yaml": `{{ define "a" }}{{ include "a" . }}{{ include "a" . }}{{ end }}${head}  a: {{ include "a" . }}\n`,
     },
-    says: /^kubectl: |^failed: /,
+    says: /^tooLarge: helm was stopped|^failed: /,
   },
   "a helm binary in the repository": { files: { helm: "#!/bin/sh\n/bin/touch evil\n" }, says: /"name":"web"/ },
 };

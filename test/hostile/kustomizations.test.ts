@@ -139,12 +139,12 @@ const attacks: Readonly<Record<string, Attack>> = {
     files: {
       "kustomization.yaml": `${harmless}replacements:\n${Array.from({ length: 40 }, (_, index) => copyInto(`data.x${index}`)).join("")}`,
     },
-    says: /^kubectl: |^failed: |"name":"a-web"/,
+    says: /^tooLarge: kubectl was stopped|^failed: |"name":"a-web"/,
   },
   "a kubectl that hangs": {
     files: { "kustomization.yaml": harmless },
     kubectl: "/bin/sleep 1000",
-    says: /^kubectl: kubectl did not end/,
+    says: /^tooLarge: kubectl was stopped at this check's limit of 1 s/,
   },
   "a kubectl binary in the repository": {
     files: { "kustomization.yaml": harmless, kubectl: "#!/bin/sh\n/bin/touch evil\n" },

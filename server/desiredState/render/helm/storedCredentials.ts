@@ -12,8 +12,12 @@ import { listNestedMapKeys, minSecretLength } from "../../../../shared/masking/s
 /** Replaces each text, or part of one, that may be a credential. White space around it stays. */
 export type CredentialReplacer = (values: Value, replace: (credential: string) => string) => Value;
 
-/** `supplied` are the values that the last release was given, and `lastObjects` what it made of them. */
-export function createCredentialReplacer(supplied: Value, lastObjects: readonly Value[]): CredentialReplacer {
+/** `supplied` are the values that the last release was given, and `lastObjects` what `lastTemplates` made of them. */
+export function createCredentialReplacer(
+  supplied: Value,
+  lastObjects: readonly Value[],
+  lastTemplates: readonly string[],
+): CredentialReplacer {
   const { shownText, hiddenText, secretText } = sortTexts(lastObjects);
   const references = listReferencedNames(lastObjects);
   const isNeverShown = (text: string): boolean => {
@@ -22,8 +26,13 @@ export function createCredentialReplacer(supplied: Value, lastObjects: readonly 
       .map((line) => line.trim())
       .filter((line) => line.length >= minSecretLength && !occursIn(shownText, line));
     if (unshownLines.length === 0) return false;
-    // A template may have hashed a text that occurs nowhere, so it is judged like a setting of a login.
-    return unshownLines.some((line) => occursIn(hiddenText, line)) || findLikelySecrets(text, "related").length > 0;
+    // A text that occurs nowhere may be a password that was hashed or is not used yet, so it is judged as if its name
+    // said so. A word that a template quotes is one of the chart's choices, such as an architecture.
+    const isChoice = lastTemplates.some((template) => template.includes(JSON.stringify(text)));
+    return (
+      unshownLines.some((line) => occursIn(hiddenText, line)) ||
+      (!isChoice && findLikelySecrets(text, "credential").length > 0)
+    );
   };
   const suppliedTexts = [...new Set(listScalars(supplied).filter(isTextOrNumber).map(String))];
   const isTooCostly = countLines(suppliedTexts) * (shownText.length + hiddenText.length) > maxSearchedCharacters;

@@ -33,7 +33,11 @@ const parseLastObjects = memoize(({ manifest, values }: StoredRelease): readonly
 );
 
 const getCredentialReplacer = memoize((lastRelease: StoredRelease) =>
-  createCredentialReplacer(lastRelease.values?.supplied ?? null, parseLastObjects(lastRelease)),
+  createCredentialReplacer(
+    lastRelease.values?.supplied ?? null,
+    parseLastObjects(lastRelease),
+    lastRelease.values?.templates ?? [],
+  ),
 );
 
 /** Replaces the credentials in the layers that come from the last release: its values, and its own chart's defaults. */
