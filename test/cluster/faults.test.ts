@@ -190,7 +190,6 @@ describe.concurrent("requests during an outage", { timeout }, () => {
 describe.concurrent("another document", { timeout }, () => {
   test.each([
     { title: "500", fault: { kind: "status", status: 500 } },
-    { title: "silence", fault: { kind: "silence" } },
     { title: "cut bodies", fault: { kind: "truncate" } },
     { title: "giant bodies", fault: { kind: "giant" } },
     { title: "403", fault: { kind: "status", status: 403 } },
@@ -205,6 +204,20 @@ describe.concurrent("another document", { timeout }, () => {
       expect(other).toMatchObject({ status: { icon: "fails" }, findings: { length: 50 } });
     }),
   );
+
+  test("is outdated by a read that gets no answer, until its objects are read again", () =>
+    withEditor(async (editor) => {
+      editor.proxy.begin({ kind: "silence" }, /\/deployments/);
+      await editor.open(manyFile, many);
+      await editor.until(({ findings }) => findings.length === 50, manyFile);
+      const [outdated] = await Promise.all([
+        editor.until(({ status }) => status.icon === "unreachable", manyFile),
+        editor.open(),
+      ]);
+      expect(outdated.status.text).toContain("doesn't answer");
+      editor.proxy.end();
+      await editor.until(({ findings, status }) => findings.length === 50 && status.icon === "fails", manyFile);
+    }));
 });
 
 test("polling detects a change when a watch has silently died", { timeout }, () =>
