@@ -10,12 +10,15 @@ export function describeLossOfRun(run: PlanRun): readonly string[] {
   return loss === undefined ? [] : [`${describeDataLoss(loss)}.`];
 }
 
-/** Undefined unless the finding fails the run only because it loses data. */
+/**
+ * Undefined unless the finding fails the run only because it loses data. An `ignores` entry is not advised, since it
+ * would stay in the repository and hide later losses too.
+ */
 export function adviseOnAcceptingLoss(
   finding: PlanFinding,
   { failsOnLoss }: Pick<PlanRun, "failsOnLoss">,
 ): string | undefined {
   return failsOnLoss && losesData(finding) && finding.severity !== "error"
-    ? `If the loss is meant, pass --fail-on error, or ignore ${finding.code} in .field-ownership.yaml`
+    ? "If the loss is meant, pass --fail-on error"
     : undefined;
 }

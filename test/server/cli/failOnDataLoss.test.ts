@@ -68,7 +68,7 @@ describe("a loss of data", () => {
   });
 
   test.each(["plan", "markdown", "github", "gitlab", "sarif"])("can be accepted as -o %s says", async (format) => {
-    const advice = "If the loss is meant, pass --fail-on error, or ignore loses-claims in .field-ownership.yaml";
+    const advice = "If the loss is meant, pass --fail-on error";
     expect((await run(`check INPUTS -o ${format}`)).stdout).toContain(advice);
     const accepted = await run(`check INPUTS -o ${format} --fail-on error`);
     expect(accepted).toMatchObject({ code: 0, stdout: expect.not.stringContaining(advice) });

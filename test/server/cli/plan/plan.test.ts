@@ -156,8 +156,7 @@ describe("a change", () => {
           To keep it: undo this, annotate it with "kustomize.toolkit.fluxcd.io/prune:
           disabled", let Flux apply that, then remove it. Flux then no longer updates
           it
-          If the loss is meant, pass --fail-on error, or ignore removes-object in
-          .field-ownership.yaml
+          If the loss is meant, pass --fail-on error
       ! Apply will delete ConfigMap shop/old: it is no longer part of Kustomization
         app
           app/all.yaml:52
