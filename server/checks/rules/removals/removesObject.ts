@@ -52,7 +52,9 @@ import { describeK3sStorageLoss } from "./k3sStorage.ts";
  * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to
  * it.
  *
- * What to do: usually that is intended. If not, the editor's [quick fixes](../editor.md#see-what-your-branch-will-do)
+ * A loss of data fails `check`, although it is a warning. If it is meant, pass `--fail-on error`.
+ *
+ * What to do: usually a deletion is intended. If not, the editor's [quick fixes](../editor.md#see-what-your-branch-will-do)
  * undo the change and protect the data. To keep an object of a chart, annotate the live object with
  * `helm.sh/resource-policy: keep`. That protects it from an upgrade only: an uninstall reads the annotation from the
  * release, so suspend a `HelmRelease` before you remove it. With a `Kustomization` or `Application`, put the object

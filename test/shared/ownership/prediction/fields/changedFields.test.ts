@@ -19,7 +19,7 @@ const container = (memory: string): string => `      containers:
               memory: ${memory} # @ci
 `;
 
-function extent(replicas: number, here: string, live: string): Omit<ChangeExtent, "paths"> | undefined {
+function extent(replicas: number, here: string, live: string): Pick<ChangeExtent, "fields" | "rollsOut"> | undefined {
   const [snapshot] = readFixture(`
 //- manifest manager=ci
 kind: Deployment
