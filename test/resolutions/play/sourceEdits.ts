@@ -96,14 +96,14 @@ function hasOrder(live: unknown, items: readonly unknown[]): boolean {
 }
 
 /** The switch gives a label to each object whose template has labels of its own. */
-function flipSwitch(site: Site): readonly SourceEdit[] {
+function setSwitch(site: Site, isOn: boolean): readonly SourceEdit[] {
   const isLabelled = (object: Manifest): boolean => readAt(object, ["metadata", "labels", switchKey]) !== undefined;
   const hasOwnLabels = ({ place }: Cell): boolean =>
     readAt(place.subject.create(site.id), ["metadata", "labels"]) !== undefined &&
     !site.history.parameters.includes(`${place.subject.name}.labels`);
   if (!listTouchedCells(site.history).some(hasOwnLabels)) return [];
   return editFile(site, valuesFile, (values) => {
-    values[switchKey] = true;
+    values[switchKey] = isOn;
     return [{ name: "the switch", hasArrived: (now) => now.some(isLabelled) }];
   });
 }
@@ -128,7 +128,7 @@ export async function playSourceEdits(
     ...[...new Map(resolved.map((one) => [one.cell.place, one])).values()]
       .filter(({ cell }) => !overridden.some((other) => other.cell.place === cell.place))
       .flatMap(({ cell, choice }) => editNeighbours(site, cell, next.after).map((edit) => ({ ...edit, choice }))),
-    ...flipSwitch(site),
+    ...setSwitch(site, true),
   ];
   if (edits.length === 0) return { failures: [], judgedCount: 0 };
 
@@ -159,5 +159,7 @@ export async function playSourceEdits(
   // A controller's history has a commit for each deployment, which must stay.
   const isGitFile = ([name]: readonly [string, unknown]): boolean => name.startsWith(".git/");
   restoreFolder(folder, { ...files, ...Object.fromEntries(Object.entries(readFolder(folder)).filter(isGitFile)) });
+  // Helm reuses the stored values if an upgrade has none, so to delete the line might leave the switch on.
+  setSwitch(site, false);
   return { failures: [...failures, ...(await deploy("third"))], judgedCount: edits.length };
 }
