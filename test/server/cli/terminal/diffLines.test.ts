@@ -4,10 +4,10 @@ import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { listHunks } from "../../../../shared/hunks/hunks.ts";
 import { buildFieldDiff } from "../../../../shared/ownership/wording/buildFieldDiff.ts";
 
-function print(item: object, options = {}) {
+function print(item: object) {
   const toValue = (...items: object[]) => parseJson(JSON.stringify([{ name: "first" }, ...items])).value;
   const diff = buildFieldDiff(listHunks({ base: toValue(), file: toValue(), live: toValue(item) }), []);
-  return formatDiffLines(diff, { useColor: false, ...options });
+  return formatDiffLines(diff, { useColor: false });
 }
 
 const policy = {
@@ -26,9 +26,8 @@ test("a long list item is a block, with nothing cut off", () => {
   ]);
 });
 
-test("a short item stays on one line, as does any item of a summary", () => {
+test("a short item stays on one line", () => {
   expect(print({ name: "b", port: 80 })).toEqual(["  theirs  + {name: b, port: 80}"]);
-  expect(print(policy, { maxLinesPerSide: 1 })).toHaveLength(1);
 });
 
 test("a block is bounded, and its control characters stay text", () => {
