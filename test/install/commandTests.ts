@@ -47,7 +47,7 @@ export function testInstalledFiles(openShell: ShellOpener): void {
   test("check finds the conflict, as a plan in colour only on a terminal", async () => {
     const piped = await run(conflictCheck, openShell());
     const shown = await (await startInTerminal(conflictCheck, openShell())).finish();
-    expectOutcome(piped, 1, /apply-conflict/);
+    expectOutcome(piped, 1, /✗ image .* conflicts with kubectl set/);
     expectOutcome(shown, 1, /✗ image +1\.1 → 1\.0 +conflicts with kubectl set/);
     expect([piped.hasColor, shown.hasColor]).toEqual([false, true]);
   });
@@ -124,7 +124,11 @@ export function testLazyCode(openShell: ShellOpener): void {
       const config = JSON.parse(readFileSync(shell.env.KUBECONFIG ?? "", "utf8"));
       config.clusters[0].cluster["proxy-url"] = `socks5://${proxy.host}`;
       const kubeconfig = folderWith().write("config", JSON.stringify(config));
-      expectOutcome(await run([...conflictCheck, "--kubeconfig", kubeconfig], shell), 1, /apply-conflict/);
+      expectOutcome(
+        await run([...conflictCheck, "--kubeconfig", kubeconfig], shell),
+        1,
+        /✗ image .* conflicts with kubectl set/,
+      );
       expect(proxy.tunnels).not.toEqual([]);
     } finally {
       await proxy.close();
@@ -137,7 +141,7 @@ export function testLazyCode(openShell: ShellOpener): void {
     const origin = url.replace("http:", "https:");
     const overlay = folderWith({ "kustomization.yaml": `resources: [${origin}/web.yaml]\n` });
     const args = ["check", "-k", ".", "--server-side", "--fetch=127.0.0.1", "--mirror", `${origin}=${url}`];
-    expectOutcome(await run(args, { ...openShell(), cwd: overlay.root }), 1, /apply-conflict/);
+    expectOutcome(await run(args, { ...openShell(), cwd: overlay.root }), 1, /✗ image .* conflicts with kubectl set/);
   });
 }
 
