@@ -21,7 +21,7 @@ export async function chartRows({ root, time, write }: Bench): Promise<readonly 
     await time(".", ["helm", "install", name, chart, ...flags, "--create-namespace", "--no-hooks"], /deployed/);
     const [ours = 0, helm = 0] = await measureInTurns(
       3,
-      () => time(".", [...cli, "check", "--helm", chart, "--release", name, ...flags], /\b\d+ unchanged/),
+      () => time(".", [...cli, "check", "--helm", chart, "--release", name, ...flags], /Nothing changes: \d+ object/),
       () => time(".", ["helm", "upgrade", name, chart, ...flags, "--dry-run=server"], /pending-upgrade/),
     );
     rows.push(ratioRow(`the untouched chart ${name} / helm upgrade --dry-run=server`, ours, helm, 0.7));
