@@ -135,7 +135,7 @@ const argumentsByCommand: Readonly<Record<string, readonly string[]>> = {
   migrate: [`${overlay} --field-manager ci`, `${overlay} --field-manager ci --server-side --retire kubectl`],
   "explain-write": [`configmap/plain -n planted -p ${patch}`],
   save: [plain],
-  extract: [`deployment/overlay configmap/overlay -n planted --field-manager kubectl-edit`],
+  extract: ["deployment/overlay configmap/overlay secret/overlay -n planted --field-manager kubectl-edit"],
   // These print no report.
   lsp: [],
   completion: [],
