@@ -10,7 +10,14 @@ import { fileURLToPath } from "node:url";
 import { kubectlCompleterName } from "../server/cli/completion/protocol.ts";
 import { withTemporaryFolder } from "../server/io/files/temporaryFolder.ts";
 import { copyPackagedFiles } from "./packagedFiles.ts";
-import { getArchiveName, getExecutableName, listManualPages, type Platform, packageInfo, releaseTag } from "./releaseFiles.ts";
+import {
+  getArchiveName,
+  getExecutableName,
+  listManualPages,
+  type Platform,
+  packageInfo,
+  releaseTag,
+} from "./releaseFiles.ts";
 import { findRepository } from "./repository.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
