@@ -23,9 +23,9 @@ const maxChanceWordLength = 4;
 
 /**
  * Letters, digits, and what base64, percent-encoding and password generators put between them.
- * `{16,}` would overflow the stack on a huge text.
+ * A longer run is taken in parts: a repetition without a bound can overflow the stack on a huge text.
  */
-const runPattern = /[\w+/.~%!#$^*-]{16}[\w+/.~%!#$^*-]*={0,2}/g;
+const runPattern = /[\w+/.~%!#$^*-]{16,65536}={0,2}/g;
 
 const uidPattern = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi;
 

@@ -1,4 +1,7 @@
-/** Finds the credentials that their own form gives away, under any name and in any syntax. */
+/**
+ * Finds the credentials that their own form gives away, under any name and in any syntax. The greedy repetitions have
+ * bounds, since a process with many patterns stops optimizing them, and then keeps a stack frame for each character.
+ */
 
 import type { Range } from "../manifest/model.ts";
 import { findRandomRuns } from "./randomRuns.ts";
@@ -23,13 +26,13 @@ const pemBlockPattern = /-----BEGIN(?! AGE ENCRYPTED FILE| PGP MESSAGE).*?(?=---
 
 function findPemLines(text: string): readonly Range[] {
   return [...text.matchAll(pemBlockPattern)].flatMap(({ 0: block, index }) =>
-    findMatches(block, /\S(?:.*\S)?/g, index),
+    findMatches(block, /\S(?:.{0,65536}\S)?/g, index),
   );
 }
 
 /** The prefixes of GitHub, GitLab, Stripe, Slack, Google and AWS. Such a token counts even if it can be spoken. */
 const prefixedTokenPattern =
-  /\b(?:(?:gh[pousr]_|github_pat_|glpat-|[rs]k_(?:live|test)_|xox[abeprs]-|AIza)[\w-]{16}[\w-]*|A[KS]IA[A-Z\d]{16}\b)/g;
+  /\b(?:(?:gh[pousr]_|github_pat_|glpat-|[rs]k_(?:live|test)_|xox[abeprs]-|AIza)[\w-]{16,65536}|A[KS]IA[A-Z\d]{16}\b)/g;
 
 /** After a scheme and a user, a password may hold "/" and ":" too. Digits before a path are a port. */
 const urlPasswordPattern = /(?<=:\/\/[^\s:/@]{0,200}:)(?!\d{1,5}[/?#])[^\s"'@]{1,200}(?:@[^\s"'@/]{1,200}){0,5}/;
@@ -48,7 +51,7 @@ const tokenUserPattern = /(?<=\bhttps?:\/\/)[^\s:/@"']{1,200}(?=:?@)/g;
 
 /** A long user of any address, or what follows a scheme of HTTP, is a token unless it is readable. */
 const possibleTokenPattern =
-  /(?<=:\/\/)[^\s:/@"']{16,200}(?=(?::[^\s/@]{0,200})?@)|(?<=\b(?:Bearer|Basic) )[\w+/.~-]{8}[\w+/.~-]*={0,2}/g;
+  /(?<=:\/\/)[^\s:/@"']{16,200}(?=(?::[^\s/@]{0,200})?@)|(?<=\b(?:Bearer|Basic) )[\w+/.~-]{8,65536}={0,2}/g;
 
 /** Finds the logins in addresses and in Authorization headers. */
 function findLogins(text: string): readonly Range[] {
