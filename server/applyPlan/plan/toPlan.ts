@@ -79,7 +79,7 @@ export function withSafeAdvice<F extends Finding>(
   const warning = `Don't force yet: that would also ${harm}`;
   return rewordFinding(finding, {
     ...composeAdvice({ advice: adviceWithoutForce, guide }, warn(warning)),
-    applyWarning: { text: warning, otherAdvice: adviceWithoutForce },
+    applyWarning: warning,
     isFromResolutions,
     contested: contested && { ...contested, offers },
     // The command of a harmless force is the way to do without it.

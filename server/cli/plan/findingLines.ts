@@ -145,7 +145,7 @@ function formatAdvice(
   const acceptance = omitRepeated(adviseOnAcceptingLoss(finding, layout));
   if ((isSaid || (finding.isDisputed && finding.isFromResolutions)) && !layout.isVerbose && !layout.printsFullCommands)
     return [
-      ...format([...warnings.filter((text) => text !== applyWarning?.text), acceptance]),
+      ...format([...warnings.filter((text) => text !== applyWarning), acceptance]),
       // The retirement of a former deployer settles all its fields at once.
       ...format([command?.previewLine && omitRepeated(describeCommandOrPreview(command))]),
     ];

@@ -130,7 +130,7 @@ export interface FindingStatement {
   /** The advice to show instead if forcing would do damage. Set only if `advice` is to force the apply. */
   readonly adviceWithoutForce?: string | undefined;
   /** Set if `advice` ends with a warning that holds for the whole apply, so that a report can print that once. */
-  readonly applyWarning?: { readonly text: string; readonly otherAdvice: string } | undefined;
+  readonly applyWarning?: string | undefined;
   /** The advice to show instead if `command` is withheld as harmful. Set only if `advice` depends on it. */
   readonly adviceWithoutCommand?: string | undefined;
   /**
