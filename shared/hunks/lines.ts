@@ -30,6 +30,12 @@ export interface LineChange {
 /** The most pairs of lines that the library may have to compare for one text. */
 const maxLinePairs = 4_000_000;
 
+/** Like `listLineChanges`, with each text as one line. Only the places and lengths of the runs are those of the input. */
+export function listTextChanges(before: readonly string[], after: readonly string[]): readonly LineChange[] {
+  const printLines = (texts: readonly string[]): string => texts.map((text) => `${JSON.stringify(text)}\n`).join("");
+  return listLineChanges(printLines(before), printLines(after));
+}
+
 /** Lists the runs of lines that differ. A section that is too costly to compare counts as one run. */
 export function listLineChanges(before: string, after: string): readonly LineChange[] {
   let linePairs = 0;

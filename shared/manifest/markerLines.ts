@@ -3,7 +3,7 @@
  * knows no tool's syntax: a marker is a name between or after any punctuation, and what replaced it is not.
  */
 
-import { listLineChanges } from "../hunks/lines.ts";
+import { listLineChanges, listTextChanges } from "../hunks/lines.ts";
 
 /** A run of the file's line, and the text that stands for it in the applied line. */
 export interface DifferingRun {
@@ -92,9 +92,8 @@ const maxLinePairs = 2_000;
 
 /** Pairs the lines or items that differ: by their place if both sides have as many there, and else by their ends. */
 export function pairChangedLines(written: readonly string[], applied: readonly string[]): ReadonlyMap<number, number> {
-  const printLines = (texts: readonly string[]): string => texts.map((text) => `${JSON.stringify(text)}\n`).join("");
   const pairs = new Map<number, number>();
-  for (const { before, after } of listLineChanges(printLines(written), printLines(applied))) {
+  for (const { before, after } of listTextChanges(written, applied)) {
     const indexes = before.lines.map((_, offset) => before.start + offset);
     const appliedIndexes = after.lines.map((_, offset) => after.start + offset);
     const isSearched = indexes.length * appliedIndexes.length <= maxLinePairs;

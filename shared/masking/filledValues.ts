@@ -20,7 +20,7 @@ import {
   type Value,
   type ValueList,
 } from "../fieldpath/value.ts";
-import { listLineChanges } from "../hunks/lines.ts";
+import { listTextChanges } from "../hunks/lines.ts";
 import { pairItems } from "../hunks/pairItems.ts";
 import { mergeWords } from "../hunks/words.ts";
 import type { ManifestObject } from "../manifest/model.ts";
@@ -214,8 +214,7 @@ function matchTemplates(
 ): ReadonlyMap<number, Template> {
   const fits = (template: Template, liveIndex: number): boolean =>
     restoreMarkers(template, written, live[liveIndex] ?? "") !== undefined;
-  const printLines = (texts: readonly string[]): string => texts.map((text) => `${JSON.stringify(text)}\n`).join("");
-  const changes = listLineChanges(printLines(written), printLines(live));
+  const changes = listTextChanges(written, live);
   const openTemplates = new Map(templates.map((template) => [template.index, template]));
   const matches = new Map<number, Template>();
   for (const { before, after } of changes) {
