@@ -3,6 +3,7 @@
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { isMultiLineText, type LineChange, listLineChanges } from "../../../../shared/hunks/lines.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { digestChartValues } from "../../../desiredState/deployers/public.ts";
 import type { OverriddenField, PatchEntry } from "../../../desiredState/render/public.ts";
@@ -14,8 +15,9 @@ const maxChanges = 10;
 /**
  * The chart's text of today with the lines that the patch keeps. The patch has only a digest of the text that it was made
  * from, so this looks for the differences whose undoing gives that digest. Undefined if both changed the same line.
+ * Memoized, since a finding's advice and each of its fixes ask.
  */
-export function mergePinnedText({ objects, recordedDigest }: PatchEntry): string | undefined {
+export const mergePinnedText: (entry: PatchEntry) => string | undefined = memoize(({ objects, recordedDigest }) => {
   const [field, otherField] = objects.flatMap(({ fields }) => fields);
   const { chartValue, patchValue } = field ?? {};
   if (field === undefined || otherField || !isMultiLineText(chartValue) || !isMultiLineText(patchValue))
@@ -35,7 +37,7 @@ export function mergePinnedText({ objects, recordedDigest }: PatchEntry): string
       );
   }
   return undefined;
-}
+});
 
 /** Neighbouring lines may have been changed by different sides. */
 function splitIntoLines({ before, after }: LineChange): readonly LineChange[] {
