@@ -17,11 +17,6 @@ import { getObjectIdInPlan } from "../../repositoryPlan/planner/public.ts";
  */
 export type Supplement = "whole" | ReadonlySet<ObjectId>;
 
-/** A chart may leave out the namespace, which only the cluster's answer then has. */
-const identifyIn =
-  (plan: Plan) =>
-  (planned: PlannedObject): ObjectId =>
-    getObjectIdInPlan(plan, planned);
 const isChecked = ({ notChecked }: PlannedObject): boolean => notChecked === undefined;
 
 export function hasCheckedObject({ objects }: Plan): boolean {
@@ -51,10 +46,13 @@ export function findSupplements(
   isAbsent: (key: ObjectKey) => boolean,
 ): ReadonlyMap<string, Supplement> {
   const livePlansById = new Map(livePlans.map((plan) => [plan.unit.id, plan]));
-  const checkedIds = new Set(livePlans.flatMap((plan) => plan.objects.filter(isChecked).map(identifyIn(plan))));
+  // A chart may leave out the namespace, which only the cluster's answer then has.
+  const checkedIds = new Set(
+    livePlans.flatMap((plan) => plan.objects.filter(isChecked).map((planned) => getObjectIdInPlan(plan, planned))),
+  );
 
   function findSupplement(basePlan: Plan): Supplement | undefined {
-    const identify = identifyIn(basePlan);
+    const identify = (planned: PlannedObject): ObjectId => getObjectIdInPlan(basePlan, planned);
     const isUnseen = (planned: PlannedObject): boolean =>
       !checkedIds.has(identify(planned)) && !isAbsent(planned.object);
     const livePlan = livePlansById.get(basePlan.unit.id);
