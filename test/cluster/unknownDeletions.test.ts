@@ -39,7 +39,7 @@ async function install(isOnByDefault: boolean, resources: string): Promise<HelmP
 
 async function check(project: HelmProject, flags: string): Promise<readonly [number | null, readonly unknown[]]> {
   const { code, stdout } = await project.check(
-    `--helm chart --release shop --context nobody --fail-on data-loss ${flags}`,
+    `--helm chart --release shop --context nobody --fail-on data-loss ${flags}`.trim(),
   );
   const { findings }: JsonReport = JSON.parse(stdout);
   return [code, findings.filter(({ dataLoss }) => dataLoss).map(({ object }) => object?.name)];
@@ -67,13 +67,22 @@ describe.concurrent("with stored values that are not read", () => {
       flags: " --set persistence=false",
       isLost: true,
     },
-    { name: "no change", isOnByDefault: false, template: claim("uploads"), flags: "", isLost: false },
+    { name: "no change", isOnByDefault: true, template: claim("uploads"), flags: "", isLost: false },
   ])("the check agrees with Helm on $name", async ({ isOnByDefault, template, flags, isLost }) => {
     const project = await install(isOnByDefault, "configmaps,persistentvolumeclaims");
     project.write(claimFile, template);
     expect(await check(project, `--reuse-values${flags}`)).toEqual(isLost ? [1, ["uploads"]] : [0, []]);
     await project.helm(`upgrade shop chart --reuse-values${flags}`);
     expect(await isDeleted(project)).toBe(isLost);
+  });
+
+  test("a default that switches the PVC off does not pass, although no other object changes", async () => {
+    const project = await install(true, "configmaps,persistentvolumeclaims");
+    await project.helm("upgrade shop chart --reset-values");
+    project.write("chart/values.yaml", "persistence: false\nlevel: info\n");
+    expect(await check(project, "")).toEqual([1, ["uploads"]]);
+    await project.helm("upgrade shop chart");
+    expect(await isDeleted(project)).toBe(true);
   });
 
   test("the user can accept the doubt, and a protected PVC has none", async () => {
@@ -85,12 +94,14 @@ describe.concurrent("with stored values that are not read", () => {
   });
 });
 
-test("PVCs that cannot be listed fail an upgrade that changes something, unless they are out of scope", async () => {
+test("PVCs that cannot be listed fail an upgrade, even if nothing else changes, unless they are out of scope", async () => {
   const project = await install(false, "configmaps");
   const flags = "--reset-values --out-of-scope Secret,unlisted-kinds";
-  expect(await check(project, flags)).toEqual([0, []]);
+  expect(await check(project, flags)).toEqual([3, []]);
   expect(await check(project, `--set level=debug ${flags}`)).toEqual([3, []]);
   expect(await check(project, `--set level=debug ${flags},PersistentVolumeClaim`)).toEqual([0, []]);
+  await project.helm("upgrade shop chart --reset-values");
+  expect(await isDeleted(project)).toBe(true);
 });
 
 test("the editor lists a PVC once for a user who may read one of two releases", async () => {

@@ -95,14 +95,8 @@ export function listDepartures(
     if (omission !== undefined) return { gap: omission, condition: unrenderedPartCondition, isSignOfChange: false };
     if (doubt !== undefined)
       return { gap: toGap(doubt), condition: `That is not certain: ${doubt}`, isSignOfChange: false };
-    // If only a default of the chart switches the object off, a stored value may always have switched it on.
-    return (
-      storedGap && {
-        gap: storedGap,
-        condition: "It stays only if a stored value keeps it",
-        isSignOfChange: summary?.findDisablingHelmValue?.(key)?.isOffByDefault !== true,
-      }
-    );
+    // A stored value may always have switched the object on, but a new default that switches it off looks the same.
+    return storedGap && { gap: storedGap, condition: "It stays only if a stored value keeps it", isSignOfChange: true };
   }
 
   const isPartial = summary.omissions.some(({ kinds }) => kinds === undefined);

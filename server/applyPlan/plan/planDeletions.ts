@@ -45,10 +45,10 @@ export function planDeletions(
     outcomes.every((outcome) => outcome?.notChecked !== undefined && outcome.notChecked.cause !== "not-permitted");
   const isNewFailure = ({ cause }: NotCheckedReason): boolean =>
     isFailedRead(cause) && !outcomes.some((outcome) => outcome?.notChecked?.cause === cause);
-  const gaps = isNothingChecked ? removals.gaps.filter(isNewFailure) : removals.gaps;
   const location = appliedFile.unit?.declaredAt ?? { file: getPlanFileName(appliedFile), range: { start: 0, end: 0 } };
   const hidesClaims = ({ cause, kinds }: NotCheckedReason): boolean =>
     cause === "unlisted-kinds" && kinds?.includes(claim.kind) === true && mayHoldData(claim, appliedFile);
+  const gaps = removals.gaps.filter((gap) => !isNothingChecked || isNewFailure(gap) || hidesClaims(gap));
   return {
     ...rows,
     gaps: gaps.map((gap) => ({ ...toDeletionGap(gap, location), ...(hidesClaims(gap) && { hidesClaims: true }) })),

@@ -1,6 +1,7 @@
 /**
  * Reports the rows of the deletion table whose outcome is unknown. Invariant: an apply that changes something does not
- * pass while an object with data may go. One that changes nothing deletes nothing, and has only its gaps.
+ * pass while an object with data may go. The deletion may be its only change, so it takes more than unchanged objects to
+ * show that it changes nothing.
  */
 
 import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
@@ -41,18 +42,22 @@ export function toUnknownDeletion(
   return { planned: { ...planned, action: "notChecked", notChecked }, isSignOfChange };
 }
 
-export function reportUnknownDeletions({ unknownDeletions = [], ...run }: PredictedUnit): PredictedUnit {
+export function reportUnknownDeletions(predicted: PredictedUnit): PredictedUnit {
+  const { unknownDeletions = [], hasAllObjectsOfBase, ...run } = predicted;
   const hiddenClaims = run.gaps.find(({ hidesClaims }) => hidesClaims);
   if (unknownDeletions.length === 0 && hiddenClaims === undefined) return run;
   if (willUnitFail(run) || run.decision?.cause === "suspended") return run;
   const isChanging = run.objects.some((planned) => planned.hook?.isCounted !== false && isChange(planned));
   const reported = unknownDeletions.filter(({ isSignOfChange }) => isChanging || isSignOfChange);
-  // A first install has nothing to delete.
-  const isInstalled = run.objects.some(({ live, removal }) => removal !== undefined || live?.state === "live");
+  // A first install has nothing to delete, but only the release's Secrets can show that it is one.
+  const mayBeInstalled =
+    hiddenClaims?.kinds?.includes("Secret") ||
+    run.objects.some(({ live, removal }) => removal !== undefined || live?.state === "live");
+  const mayDeleteClaim = mayBeInstalled && (isChanging || !hasAllObjectsOfBase);
   return {
     ...run,
     objects: [...run.objects, ...reported.map(({ planned }) => planned)],
-    gaps: hiddenClaims && isChanging && isInstalled ? [...run.gaps, toClaimsGap(hiddenClaims)] : run.gaps,
+    gaps: hiddenClaims && mayDeleteClaim ? [...run.gaps, toClaimsGap(hiddenClaims)] : run.gaps,
   };
 }
 

@@ -130,6 +130,8 @@ export interface PredictedUnit extends Plan {
   readonly isSetAside?: true;
   /** The objects with data that may be deleted. `toPlan` adds them to `objects` if the apply changes something. */
   readonly unknownDeletions?: readonly UnknownDeletion[];
+  /** Whether the base revision was rendered in full, and has no object that the unit now lacks. */
+  readonly hasAllObjectsOfBase?: boolean;
   /** Set if the unit could not be rendered at all: the unit, with its deployer object as its parent builds it. */
   readonly unrenderedUnit?: ApplyUnit;
   /** Present only if `PlanOptions.links` is set. */

@@ -274,7 +274,7 @@ function uniqueRows(rows: readonly DeletionRow[]): readonly DeletionRow[] {
 }
 
 /** Whether both renderings are whole, and the head's has every object of the base's. */
-function hasAllObjects({ missingCauses, lacksHiddenObject, differences }: ObjectVersions): boolean {
+export function hasAllObjects({ missingCauses, lacksHiddenObject, differences }: ObjectVersions): boolean {
   return (
     missingCauses.length === 0 && !lacksHiddenObject && [...differences.values()].every(({ after }) => after.length > 0)
   );

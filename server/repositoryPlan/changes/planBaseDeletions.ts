@@ -28,7 +28,7 @@ import { withNote } from "../ordering/model.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import type { Sides } from "./changedInputs.ts";
-import { createBaseDeletionTable, type DeletionRow } from "./deletionTable.ts";
+import { createBaseDeletionTable, type DeletionRow, hasAllObjects } from "./deletionTable.ts";
 import { listRemovedRoots } from "./removedRoots.ts";
 import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
 import { createUnknownChartReporter } from "./unknownChartData.ts";
@@ -106,6 +106,7 @@ export function createBaseDeletions(sides: Sides, changes: UnitChanges, isSimula
       ...run,
       objects: [...run.objects, ...deletions],
       unknownDeletions: [...remainingDoubts, ...unknownDeletions],
+      hasAllObjectsOfBase: versions !== undefined && hasAllObjects(versions),
     };
     // Where a side has no rendering, the unit's own gap stands for the objects without data.
     return versions === undefined ? withDeletions : addHarmlessRows(withDeletions, rows, sides);

@@ -38,6 +38,7 @@ import { type FindClusterView, simulateBase } from "../simulation/simulateBase.t
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
 import { createCommitContext } from "./commitContext.ts";
 import { mapUnits, maxUnitsAtOnce } from "./concurrency.ts";
+import { compareWithDeployedRevision } from "./deployedRevision.ts";
 import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import { createReferenceContext } from "./referenceContext.ts";
@@ -183,6 +184,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       const checkSharedCreations = createDuplicateCreationCheck(planner.getRuleConfig);
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
       const locateCauses = createCauseLocator(planner, change, !flags);
+      const commitContext = createCommitContext(planner, getSession, getPlanner, change?.revision.commit);
       const redefinedIds = new Set<ObjectId>();
       /** Whether a unit's inputs change what it deploys to a real cluster, which shows even without its rendering. */
       function hasChangedInputs(run: PredictedUnit): boolean {
@@ -195,12 +197,14 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         const { id, deployer } = run.unit;
         // Whoever names a release without a base revision is about to upgrade it.
         const isUpgraded = change === undefined && deployer === undefined && selectionsByUnitId.get(id)?.isRequested;
-        const isChanged = hasChangedInputs(run) || (run.unrenderedUnit && isUpgraded);
+        const isInDoubt = run.unrenderedUnit !== undefined || Boolean(run.unknownDeletions?.length);
+        const files = change === undefined && isInDoubt && (await compareWithDeployedRevision(run, commitContext));
+        const isChanged = hasChangedInputs(run) || (run.unrenderedUnit && isUpgraded) || files === "differs";
         const own = isChanged ? await addUnrenderedDeletions(planner, run, runs, planOptions) : run;
         const hasStates = planOptions.states === true;
         const completed = (await baseComparison?.deletions.addTo(own, runs, { hasStates })) ?? own;
         const unknownDeletions = completed.unknownDeletions?.map((unknown) => ({ ...unknown, isSignOfChange: true }));
-        return isChanged && unknownDeletions ? { ...completed, unknownDeletions } : completed;
+        return (isChanged || files === "unknown") && unknownDeletions ? { ...completed, unknownDeletions } : completed;
       }
       async function* finish(predictedRun: PredictedUnit, runs: readonly PredictedUnit[] = []): AsyncIterable<Plan> {
         const { unit } = predictedRun;
@@ -284,7 +288,6 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         }
         currentLevel = nextLevel;
       }
-      const commitContext = createCommitContext(planner, getSession, getPlanner, change?.revision.commit);
       const referenceContext = createReferenceContext(
         planner,
         completeIds,

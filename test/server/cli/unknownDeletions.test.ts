@@ -4,6 +4,7 @@
  *
  * @module-tag kubectl
  */
+import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
@@ -39,15 +40,18 @@ describe("a PVC of the inventory that only a remote base can define", () => {
     "db/settings.yaml": toYaml(settings("info")),
   };
   const entries = ["shop_settings__ConfigMap", "shop_data__PersistentVolumeClaim"].map((id) => ({ id, v: "v1" }));
-  const liveObjects = [
-    { ...unit, status: { inventory: { entries } } },
+  const listLiveObjects = (commit: string): object[] => [
+    { ...unit, status: { inventory: { entries }, lastAppliedRevision: `main@sha1:${commit}` } },
     appliedByFlux(settings("info"), "db"),
     appliedByFlux(claim("fast"), "db"),
   ];
   const edit = { "db/settings.yaml": toYaml(settings("debug")) };
 
-  test.for<[string, Tree, string, readonly string[]]>([
+  test.for<[string, Tree, string, readonly string[], string?]>([
     ["is quiet while nothing changes", {}, "", []],
+    ["is quiet if only a file of another folder changes", { "docs/notes.txt": "new" }, "", []],
+    ["is named if only the version of the base changes", { "db/kustomization.yaml": kustomize("v2") }, "", ["data"]],
+    ["is named if the clone lacks the applied commit", {}, "", ["data"], "a".repeat(40)],
     ["is named if the apply changes something", edit, "", ["data"]],
     ["is accepted by its cause", edit, " --out-of-scope not-fetched", []],
     ["is accepted by its kind", edit, " --out-of-scope PersistentVolumeClaim", []],
@@ -58,10 +62,12 @@ describe("a PVC of the inventory that only a remote base can define", () => {
       " --changed-since HEAD",
       ["data"],
     ],
-  ])("%s", async ([, change, flags, losses]) => {
+  ])("%s", async ([, change, flags, losses, appliedCommit]) => {
+    const { root } = createHistory(tree, change);
+    const head = execFileSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding: "utf8" }).trim();
     const { code, stdout } = await cli(`check -R -f db --fail-on data-loss -o json${flags}`, {
-      cwd: createHistory(tree, change).root,
-      client: clusterWith({ objects: liveObjects }),
+      cwd: root,
+      client: clusterWith({ objects: listLiveObjects(appliedCommit ?? head) }),
       variables: { PATH: process.env.PATH ?? "" },
     });
     expect([code, listLosses(stdout)]).toEqual([losses.length, losses]);

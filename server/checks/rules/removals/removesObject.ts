@@ -46,8 +46,8 @@ import { describeK3sStorageLoss } from "./k3sStorage.ts";
  * without a finding, unless the old one keeps an Application OutOfSync.
  *
  * If a part of the unit was not rendered, or Helm's stored values were not read, an object with data that the rendering
- * lacks is reported as "may", unless the apply changes nothing. Use `--fetch` or `--read-release` to find out, or accept
- * the cause with `--out-of-scope`.
+ * lacks is reported as "may", unless the apply is known to change nothing. Use `--fetch` or `--read-release` to find
+ * out, or accept the cause with `--out-of-scope`.
  *
  * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to
  * it.

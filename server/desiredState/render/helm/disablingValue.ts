@@ -17,8 +17,6 @@ export interface DisablingChartValue extends FileRange {
    * secret: for the condition `if not .Values.password`, it is the password.
    */
   readonly causeValue: "empty" | "set";
-  /** Whether a template could give the object its name, and only the chart's own default switches that template off. */
-  readonly isOffByDefault: boolean;
 }
 
 /**
@@ -36,8 +34,6 @@ interface ConditionalTemplate {
   readonly kind: string | undefined;
   /** Words that are likely to be in the object's name. */
   readonly nameWords: readonly string[];
-  /** The object's name as the template writes it; undefined for a subchart. */
-  readonly writtenName?: string;
   readonly conditions: readonly TemplateCondition[];
 }
 
@@ -92,8 +88,7 @@ export function createDisablingValueFinder(
         0,
       );
       const isMatch = guard.kind === undefined ? nameScore > 0 : guard.kind === kind;
-      const isOffByDefault = !guard.cause.isOverride && mayRenderName(guard, name);
-      return isMatch ? { ...guard.cause, isOffByDefault, score: 2 * nameScore + Number(guard.cause.isOverride) } : [];
+      return isMatch ? { ...guard.cause, score: 2 * nameScore + Number(guard.cause.isOverride) } : [];
     });
     const [bestCause, ...otherCauses] = scoredCauses.sort((a, b) => b.score - a.score);
     const isTied = otherCauses.some(
@@ -102,21 +97,8 @@ export function createDisablingValueFinder(
     );
     return bestCause === undefined || isTied
       ? undefined
-      : {
-          file: bestCause.file,
-          range: bestCause.range,
-          causeValue: bestCause.causeValue,
-          isOffByDefault: bestCause.isOffByDefault,
-        };
+      : { file: bestCause.file, range: bestCause.range, causeValue: bestCause.causeValue };
   };
-}
-
-/** Compares the fixed text before the first action and after the last. */
-function mayRenderName({ writtenName }: ConditionalTemplate, name: string): boolean {
-  if (writtenName === undefined) return true;
-  const [start = "", ...rest] = writtenName.split(/\{\{[^{}]*\}\}/).map((text) => text.replace(/#.*|[^\w.-]/g, ""));
-  const end = rest.at(-1);
-  return end === undefined ? name === start : name.startsWith(start) && name.endsWith(end);
 }
 
 const maxGuards = 1_000;
@@ -136,7 +118,6 @@ function readConditionalTemplates(file: string, text: string): readonly Conditio
       const name = /name:(.{0,200})/.exec(text.slice(match.index, match.index + 500))?.[1] ?? "";
       guards.push({
         kind,
-        writtenName: name,
         nameWords: splitWords(`${file} ${name}`),
         conditions: openBlockConditions.slice(0, maxDepth).flat(),
       });
