@@ -2,7 +2,7 @@
 
 import { listScalarTexts, type Value } from "../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
-import { shiftRange } from "../../../shared/manifest/model.ts";
+import { shiftEdits, shiftRange } from "../../../shared/manifest/model.ts";
 import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import { replaceRanges } from "../../../shared/masking/ranges.ts";
 import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
@@ -160,5 +160,13 @@ function writesHiddenValue(files: readonly FileEdits[], { live }: FieldTexts): b
   if (live.length === 0) return false;
   const search = createPartSearch(live);
   const count = (text: string): number => text.split("\n").flatMap((line) => search(line)).length;
-  return files.some(({ text, edits }) => count(applyEdits(text, edits)) > count(text));
+  return files.some(({ text, edits }) => {
+    if (edits.length === 0) return false;
+    // Each of a file's fields has its own edits, so only the lines that these span are searched.
+    const first = edits.reduce((offset, { range }) => Math.min(offset, range.start), text.length);
+    const last = edits.reduce((offset, { range }) => Math.max(offset, range.end), 0);
+    const start = text.slice(0, first).lastIndexOf("\n") + 1;
+    const lines = text.slice(start, text.indexOf("\n", last) + 1 || text.length);
+    return count(applyEdits(lines, shiftEdits(edits, -start))) > count(lines);
+  });
 }

@@ -6,6 +6,7 @@
 import type { ManagedFieldsEntry, PredictionCertainty } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
+import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import { composeAdviceWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
@@ -38,9 +39,7 @@ import type { ApplyUnit, NotCheckedReason, SourceLocation, UnitDecision } from "
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "../model.ts";
 import { type JsonHunk, toJsonHunk } from "../resolve/hunkJson.ts";
-import type { JsonResolution } from "../resolve/resolutionJson.ts";
-import { toJsonResolution } from "../resolve/resolutionJson.ts";
-import { areAllDisputesTried } from "../resolve/resolveStep.ts";
+import { type ListedResolution, listJsonResolutions } from "../resolve/repeatedParts.ts";
 import { toOneBased } from "./annotations.ts";
 import { type JsonRow, toJsonRow } from "./jsonRows.ts";
 import { createFirstCopyFinder } from "./repeatedCommands.ts";
@@ -48,8 +47,6 @@ import { createFirstCopyFinder } from "./repeatedCommands.ts";
 /** The JSON output of `check`. */
 export interface JsonReport {
   readonly findings: readonly JsonFinding[];
-  /** Set if the run has too many disputed fields to try their resolutions. `resolve -o json` has them. */
-  readonly resolutionsOmitted?: true;
   readonly objects: readonly JsonObjectReport[];
   /** Documents that are not checked, and why. */
   readonly leftOut: readonly JsonLeftOut[];
@@ -143,13 +140,10 @@ export interface JsonFinding {
   readonly object: ObjectKey | undefined;
   readonly managers: readonly JsonManager[];
   readonly certainty: PredictionCertainty;
-  /**
-   * `changedBy`, `hunks` and `resolutions` are set for a finding about a field that another manager owns. They are
-   * omitted if the run has too many such findings for `check` to try their resolutions.
-   */
+  /** `changedBy`, `hunks` and `resolutions` are set for a finding about a field that another manager owns. */
   readonly changedBy?: ChangedBy;
   readonly hunks?: readonly JsonHunk[];
-  readonly resolutions?: readonly JsonResolution[];
+  readonly resolutions?: readonly ListedResolution[];
 }
 
 export type JsonManager = Pick<ManagedFieldsEntry, "manager" | "operation" | "apiVersion" | "subresource" | "time">;
@@ -181,28 +175,42 @@ export interface JsonObjectReport {
 /** Builds the report: all findings, including hints, and how each object was compared. */
 export function buildJsonReport(run: PlanRun): JsonReport {
   const { plans, getFileName } = run;
-  const listsResolutions = areAllDisputesTried(plans);
-  const findings = plans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding })));
-  const findFirstCopy = createFirstCopyFinder<number>();
   return {
-    findings: findings.map(({ plan, finding }, index) => ({
-      ...toJsonFinding(run, plan, finding, findFirstCopy(finding.command, index)),
-      ...(listsResolutions && toJsonDispute(run, finding)),
-    })),
-    ...(!listsResolutions && { resolutionsOmitted: true }),
+    findings: listJsonFindings(run, plans, ["findings"]),
     objects: listSentObjects(plans).map((object) => toJsonObject(getFileName(object.file), object)),
-    leftOut: plans.flatMap((plan) =>
-      listSkippedInputs(plan).map((skippedDocument) => ({
-        ...toJsonLocation(run, plan, skippedDocument),
-        reason: skippedDocument.reason,
-      })),
-    ),
+    leftOut: plans.flatMap((plan) => listJsonLeftOut(run, plan)),
     units: plans.map((plan) => toJsonUnit(run, plan)),
     summary: countRunTotals(run),
     ...(run.changedFiles && { changedFiles: run.changedFiles.map((entry) => toJsonChangedFile(run, entry)) }),
     ...(run.caveat !== undefined && { caveat: run.caveat }),
-    ...(run.preexisting?.length ? { preexisting: run.preexisting.map((plan) => toJsonProblems(run, plan)) } : {}),
+    ...(run.preexisting?.length
+      ? { preexisting: run.preexisting.map((plan, index) => toJsonProblems(run, plan, index)) }
+      : {}),
   };
+}
+
+/** `place` is where the list stands in the report. */
+function listJsonFindings(run: PlanRun, plans: readonly Plan[], place: KeyPath): readonly JsonFinding[] {
+  const findings = plans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding })));
+  const fields = findings.flatMap(({ finding: { object, path, dispute } }, index) =>
+    object && dispute ? { index, finding: { object, path }, dispute, place: [...place, index] } : [],
+  );
+  const resolutions = listJsonResolutions(fields, run.getFileName);
+  const disputesByIndex = new Map(
+    fields.map(({ index, dispute: { changedBy, hunks } }, fieldIndex) => [
+      index,
+      { changedBy, hunks: hunks.map(toJsonHunk), resolutions: resolutions[fieldIndex] ?? [] },
+    ]),
+  );
+  const findFirstCopy = createFirstCopyFinder<number>();
+  return findings.map(({ plan, finding }, index) => ({
+    ...toJsonFinding(run, plan, finding, findFirstCopy(finding.command, index)),
+    ...disputesByIndex.get(index),
+  }));
+}
+
+function listJsonLeftOut(run: PlanRun, plan: Plan): readonly JsonLeftOut[] {
+  return listSkippedInputs(plan).map((skipped) => ({ ...toJsonLocation(run, plan, skipped), reason: skipped.reason }));
 }
 
 function toJsonChangedFile(
@@ -216,15 +224,15 @@ function toJsonChangedFile(
   };
 }
 
-function toJsonProblems(run: PlanRun, plan: Hidden<Plan>): JsonPreexistingProblems {
-  const { findings, leftOut } = buildJsonReport({ ...run, plans: [plan], preexisting: [], changedFiles: [] });
+function toJsonProblems(run: PlanRun, plan: Hidden<Plan>, index: number): JsonPreexistingProblems {
+  const findings = listJsonFindings(run, [plan], ["preexisting", index, "findings"]);
   const { id, name, notChecked } = toJsonUnit(run, plan);
   const objectGaps = plan.objects.flatMap((object) =>
     object.action === "notChecked" && object.notChecked
       ? { ...toJsonLocation(run, plan, object), ...toJsonReason(object.notChecked) }
       : [],
   );
-  return { id, name, findings, notChecked: [...notChecked, ...objectGaps], leftOut };
+  return { id, name, findings, notChecked: [...notChecked, ...objectGaps], leftOut: listJsonLeftOut(run, plan) };
 }
 
 function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
@@ -314,18 +322,6 @@ function toJsonFinding(
     object: finding.object && toJsonKey(finding.object),
     managers: finding.managers.map(toJsonManager),
     certainty: finding.certainty,
-  };
-}
-
-function toJsonDispute(
-  { getFileName }: PlanRun,
-  { dispute }: PlanFinding,
-): Pick<JsonFinding, "changedBy" | "hunks" | "resolutions"> {
-  if (dispute === undefined) return {};
-  return {
-    changedBy: dispute.changedBy,
-    hunks: dispute.hunks.map(toJsonHunk),
-    resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)),
   };
 }
 

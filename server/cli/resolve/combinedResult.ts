@@ -164,7 +164,10 @@ export function buildResultJson(
 ): object {
   const { fields, openFields, preview, problem, verdict } = result;
   const dryRuns = listDryRuns(plans).map((report) => ({ ...report, object: toJsonKey(report.object) }));
-  const resolutions = listJsonResolutions(fields, getFileName);
+  const resolutions = listJsonResolutions(
+    fields.map((field, index) => ({ ...field, place: ["fields", index] })),
+    getFileName,
+  );
   return {
     fields: fields.map(({ id, plan, finding, dispute }, fieldIndex) => ({
       id,

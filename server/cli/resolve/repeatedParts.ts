@@ -1,5 +1,5 @@
 /**
- * Keeps the JSON of `resolve` linear in its fields. A choice that takes over or forces a whole object has the same
+ * Keeps a JSON report linear in its conflicting fields. A choice that takes over or forces a whole object has the same
  * patch and the same consequences in each of the object's fields, and both grow with the number of those fields.
  */
 
@@ -12,23 +12,34 @@ import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections
 import type { Resolution } from "../../applyPlan/types/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import { createFirstCopyFinder } from "../reports/repeatedCommands.ts";
-import { type JsonStep, toJsonResolution } from "./resolutionJson.ts";
+import { type JsonResolution, type JsonStep, toJsonResolution } from "./resolutionJson.ts";
 
 interface ResolvedField {
   readonly finding: { readonly object: ObjectKey; readonly path: FieldPath };
   readonly dispute: { readonly resolutions: readonly Resolution[] };
+  /** Where the field stands in the report. */
+  readonly place: KeyPath;
+}
+
+/** A command that is printed earlier is replaced by the place of that copy. */
+type ListedStep =
+  | JsonStep
+  | (Omit<Extract<JsonStep, { kind: "command" }>, "command"> & { readonly commandAt: KeyPath });
+
+export interface ListedResolution extends Omit<JsonResolution, "steps"> {
+  readonly steps: readonly ListedStep[];
 }
 
 type Effects = Resolution["effects"];
 
-/** Returns the `resolutions` of each of the report's `fields`. */
+/** Returns the `resolutions` of each of the report's conflicting fields. */
 export function listJsonResolutions(
   fields: readonly ResolvedField[],
   getFileName: (file: string) => string,
-): readonly (readonly object[])[] {
+): readonly (readonly ListedResolution[])[] {
   const findFirstCopy = createFirstCopyFinder<KeyPath>();
   const selectors = new Map<Intent, ReturnType<typeof createEffectSelector>>();
-  return fields.map((field, fieldIndex) =>
+  return fields.map((field) =>
     field.dispute.resolutions.map((resolution, index) => {
       const { intent, commands } = resolution;
       const effects =
@@ -36,11 +47,12 @@ export function listJsonResolutions(
           ? getOrCompute(selectors, intent, () => createEffectSelector(fields, intent))(field, resolution.effects)
           : resolution.effects;
       const json = toJsonResolution({ ...resolution, effects }, getFileName);
-      function shortenStep(step: JsonStep, stepIndex: number): object {
-        const command = step.kind === "command" ? commands.find(({ line }) => line === step.command) : undefined;
-        const place = ["fields", fieldIndex, "resolutions", index, "steps", stepIndex, "command"];
-        const commandAt = findFirstCopy(command, place);
-        return commandAt === undefined ? step : { ...step, command: undefined, commandAt };
+      function shortenStep(step: JsonStep, stepIndex: number): ListedStep {
+        if (step.kind !== "command") return step;
+        const { command: ownLine, ...rest } = step;
+        const command = commands.find(({ line }) => line === ownLine);
+        const commandAt = findFirstCopy(command, [...field.place, "resolutions", index, "steps", stepIndex, "command"]);
+        return commandAt === undefined ? step : { ...rest, commandAt };
       }
       return { ...json, steps: json.steps.map(shortenStep) };
     }),
@@ -51,6 +63,17 @@ function identifyField(object: ObjectKey, path: FieldPath): string {
   return `${getObjectId(object)} ${printPath(path)}`;
 }
 
+/** An effect names the live object, which has a namespace even if its manifest has none. */
+function findLiveKey(object: ObjectKey, effects: Effects): ObjectKey {
+  if (object.namespace !== undefined) return object;
+  const [only, other] = groupByName(effects).get(getObjectId(object)) ?? [];
+  return only !== undefined && other === undefined ? only.object : object;
+}
+
+const groupByName = memoize((effects: Effects) =>
+  groupBy(effects, ({ object }) => getObjectId({ ...object, namespace: undefined })),
+);
+
 /**
  * Returns a function that leaves out what a choice does to the other fields that list it too, since each of those says
  * so itself. A destructive consequence stays everywhere.
@@ -59,11 +82,14 @@ function createEffectSelector(
   fields: readonly ResolvedField[],
   intent: Intent,
 ): (field: ResolvedField, effects: Effects) => Effects {
-  const fieldIds = new Set(
-    fields
-      .filter(({ dispute }) => dispute.resolutions.some((resolution) => resolution.intent === intent))
-      .map(({ finding }) => identifyField(finding.object, finding.path)),
+  const idsByField = new Map(
+    fields.flatMap((field) => {
+      const resolution = field.dispute.resolutions.find((one) => one.intent === intent);
+      const { object, path } = field.finding;
+      return resolution ? [[field, identifyField(findLiveKey(object, resolution.effects), path)] as const] : [];
+    }),
   );
+  const fieldIds = new Set(idsByField.values());
   // The fields of a joint trial share its effects.
   const groupByField = memoize((effects: Effects) =>
     groupBy(
@@ -76,6 +102,6 @@ function createEffectSelector(
       },
     ),
   );
-  return ({ finding }, effects) =>
-    [identifyField(finding.object, finding.path), undefined].flatMap((id) => groupByField(effects).get(id) ?? []);
+  return (field, effects) =>
+    [...new Set([idsByField.get(field), undefined])].flatMap((id) => groupByField(effects).get(id) ?? []);
 }

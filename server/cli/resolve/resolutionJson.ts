@@ -131,7 +131,8 @@ function listSmallestEdits(file: FileEdits): { readonly edits: readonly JsonEdit
   const smallestEdits = diffAsEdits(text, applyEdits(text, edits), diffLines).flatMap(({ range, newText }) =>
     shiftEdits(diffAsEdits(text.slice(range.start, range.end), newText, diffWordsWithSpace), range.start),
   );
-  const shownText = redactEditedFile(file).after;
+  // Redacting reads the whole file, once for each of its fields, and a removal has no text to show.
+  const shownText = smallestEdits.some(({ newText }) => newText !== "") ? redactEditedFile(file).after : "";
   let shift = 0;
   const shownEdits = smallestEdits.map(({ range: { start, end }, newText }) => {
     const shownStart = start + shift;

@@ -3,8 +3,7 @@
 import { mayHoldSecret } from "../../../shared/deployCommand/toolFlags.ts";
 import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
-import { listFindings } from "../../applyPlan/plan/public.ts";
-import type { Plan, ResolutionRequest } from "../../applyPlan/types/public.ts";
+import type { ResolutionRequest } from "../../applyPlan/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { scopeFlags } from "../flags/ciFlags.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
@@ -12,29 +11,25 @@ import type { FlagGroup } from "../flags/flags.ts";
 import { combineFlags, type ParsedFlags } from "../flags/flags.ts";
 import { maskingFlags } from "../flags/maskingFlags.ts";
 
-/** `check` tries this many disputed fields, so that a run with hundreds stays quick. `resolve` tries all. */
+/** For its advice `check` tries this many disputed fields, so that a run with hundreds stays quick. */
 const maxTriedDisputes = 25;
 
-/** Creates the request for the resolutions that `check` reports. */
+/**
+ * Creates the request for the resolutions that `check` reports. A report that lists them all has no limit, so that its
+ * keys do not depend on its size.
+ */
 export function createCheckRequest(tries: ResolutionRequest["tries"]): ResolutionRequest {
   const countsByUnit = new Map<string, number>();
+  function admits(unitId: string, disputeCount: number): boolean {
+    // Count per unit, so that a unit which is planned again as part of its commit counts once.
+    countsByUnit.set(unitId, disputeCount);
+    return [...countsByUnit.values()].reduce((sum, count) => sum + count, 0) <= maxTriedDisputes;
+  }
   return {
     tries,
     choose: ({ severity }) => (severity === "error" ? "recommended" : undefined),
-    admits(unitId, disputeCount) {
-      // Count per unit, so that a unit which is planned again as part of its commit counts once.
-      countsByUnit.set(unitId, disputeCount);
-      return [...countsByUnit.values()].reduce((sum, count) => sum + count, 0) <= maxTriedDisputes;
-    },
+    ...(tries !== "all" && { admits }),
   };
-}
-
-/**
- * Whether every disputed field was tried. Above the limit, timing decides which units were tried, so reports then show
- * no resolutions at all.
- */
-export function areAllDisputesTried(plans: readonly Plan[]): boolean {
-  return listFindings(plans).filter(({ isDisputed }) => isDisputed).length <= maxTriedDisputes;
 }
 
 /** `resolveCommand` is undefined if this run's inputs cannot be repeated. */

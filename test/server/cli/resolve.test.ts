@@ -148,15 +148,14 @@ To choose: kubectl ownership resolve -f web.yaml --live live.json --field-manage
     ]);
   });
 
-  test("says so if it has too many conflicts to try them, and resolve tries them all", async () => {
+  test("has the resolutions of any number of conflicts, as resolve has", async () => {
     const printData = (suffix: string) =>
       `data:\n${Array.from({ length: 26 }, (_, index) => `  k${index}: ${suffix}\n`).join("")}`;
     const { run, runJson } = setUp(`kind: ConfigMap\n${printData("a")}`, printData("b # @tuner"));
-    expect(await runJson("check")).toMatchObject({ resolutionsOmitted: true });
+    const countResolutions = ({ resolutions }: { resolutions: unknown[] }) => resolutions.length;
+    expect((await runJson("check")).findings.map(countResolutions)).toEqual(Array(26).fill(3));
     expect((await run("check")).stdout).toContain("26 conflicts.\nTo choose: ");
-    expect(
-      (await runJson("resolve")).fields.map(({ resolutions }: { resolutions: unknown[] }) => resolutions.length),
-    ).toEqual(Array(26).fill(3));
+    expect((await runJson("resolve")).fields.map(countResolutions)).toEqual(Array(26).fill(3));
   });
 });
 

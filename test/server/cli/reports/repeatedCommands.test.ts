@@ -6,20 +6,20 @@ import { countCalls } from "../../../support/countCalls.ts";
 import { folderWith } from "../../../support/folder.ts";
 
 /** Runs a command on a ConfigMap whose keys all conflict with one former manager. */
-async function printReport(command: "check" | "resolve", keyCount: number): Promise<string> {
+async function printReport(command: "check" | "resolve", keyCount: number, namespace = "shop"): Promise<string> {
   const keys = Array.from({ length: keyCount }, (_, index) => `key${index}`);
   const print = (value: string, metadata: object): string =>
     JSON.stringify({
       apiVersion: "v1",
       kind: "ConfigMap",
-      metadata: { name: "texts", namespace: "shop", ...metadata },
+      metadata: { name: "texts", ...metadata },
       data: Object.fromEntries(keys.map((key) => [key, value])),
     });
   const fieldsV1 = { "f:data": Object.fromEntries(keys.map((key) => [`f:${key}`, {}])) };
   const managedFields = [{ manager: "former", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1 }];
   const { root } = folderWith({
-    "app.json": print("new", {}),
-    "live.json": print("old", { managedFields, resourceVersion: "1", uid: "u" }),
+    "app.json": print("new", namespace === "" ? {} : { namespace }),
+    "live.json": print("old", { namespace: "shop", managedFields, resourceVersion: "1", uid: "u" }),
   });
   const { stdout } = await cli(`${command} -f app.json --live live.json --server-side --field-manager ci -o json`, {
     cwd: root,
@@ -37,16 +37,26 @@ test.each([2, 100])("%i findings share one copy of their patch", async (keyCount
   expect(others.map(({ command, sameCommandAs }) => command ?? sameCommandAs)).toEqual(Array(keyCount - 1).fill(0));
 });
 
-test("resolve prints as much for each of many fields as for each of a few", async () => {
-  const few = await printReport("resolve", 20);
-  const many = await printReport("resolve", 60);
+test.each([
+  ["resolve", "fields"],
+  ["check", "findings"],
+] as const)("%s prints as much for each of many fields as for each of a few", async (command, list) => {
+  const few = await printReport(command, 20);
+  const many = await printReport(command, 60);
   expect(many.length).toBeLessThan(3.1 * few.length);
   const report = JSON.parse(many);
   const findLast = (wanted: string) =>
-    report.fields.at(-1).resolutions.find(({ intent }: { intent: string }) => intent === wanted);
+    report[list].at(-1).resolutions.find(({ intent }: { intent: string }) => intent === wanted);
   const { commandAt } = findLast("take-over").steps[0];
   expect(commandAt.reduce((at: never, key: string) => at[key], report)).toMatch(/^kubectl patch/);
-  expect(findLast("keep-mine").consequences).toMatchObject([{ path: report.fields.at(-1).path }]);
+  expect(findLast("keep-mine").consequences).toMatchObject([{ path: report[list].at(-1).path }]);
+});
+
+test("a force lists only its own field if the manifest has no namespace", async () => {
+  const { path, resolutions } = JSON.parse(await printReport("resolve", 3, "")).fields[1];
+  expect(resolutions.find(({ intent }: { intent: string }) => intent === "keep-mine").consequences).toMatchObject([
+    { path, object: { namespace: "shop" } },
+  ]);
 });
 
 test("resolve gives each of many hotfixed fields its own edit, without a trial or a patch of its own", async () => {
