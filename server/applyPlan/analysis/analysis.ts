@@ -20,12 +20,7 @@ import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../.
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { createFindingHider } from "../masking/openFiles.ts";
 import { joinSecrets, noSecrets } from "../masking/unitSecrets.ts";
-import {
-  createPerDocumentCache,
-  deferredParseMinLength,
-  isComparedWithLive,
-  locateObjects,
-} from "../openFiles/documentCache.ts";
+import { createPerDocumentCache, isComparedWithLive, locateObjects } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../openFiles/unfinished.ts";
 import type { ObjectOutcome } from "../types/plannedObject.ts";
@@ -49,6 +44,7 @@ import {
   type SnapshotDependencies,
   type SnapshotFacts,
 } from "./snapshots.ts";
+import { createTimeSlices, type TimeSlices, waitForDebounce } from "./timeSlices.ts";
 
 /** The analysis of one YAML document. Offsets are relative to the document. */
 export interface DocumentAnalysis {
@@ -70,7 +66,7 @@ export interface DocumentFinding {
   readonly firstOccurrence?: ObjectLocation & { readonly uri?: string };
 }
 
-export interface FileAnalyzer {
+export interface FileAnalyzer extends Pick<TimeSlices, "yieldIfDue"> {
   /** Analyzes a file's changes without blocking the event loop, so that later queries hit the cache. */
   bringUpToDate(file: OpenFile): Promise<void>;
   /**
@@ -80,8 +76,6 @@ export interface FileAnalyzer {
   waitForHistory(file: OpenFile, objects?: readonly LocatedObject[]): Promise<void>;
   /** Like `waitForHistory`, but analyzes only these documents of the file. */
   waitForDocuments(file: OpenFile, documents: readonly YamlDocument[]): Promise<void>;
-  /** Lets other requests be served if the time slice is used up. For a caller that goes through a file's documents. */
-  yieldIfDue(file: OpenFile): Promise<void> | undefined;
   /** Call when a file closes, to drop cached data that may belong to it. */
   onFileClosed(): void;
   /** Returns the analysis of each document in the file. */
@@ -117,8 +111,8 @@ interface SharedApplySet {
   pendingScan: Promise<boolean> | undefined;
 }
 
-/** How long a slice of work may keep other requests waiting. */
-const timeSliceMs = 10;
+/** A longer document is analyzed only when typing pauses: that takes one step, which would hold up the next keystroke. */
+const maxLengthAnalyzedAtOnce = 64 * 1024;
 const maxLoggedReasons = 1_000;
 
 interface BuildLookup {
@@ -137,9 +131,8 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     keepsSnapshots,
     (_, snapshots) => snapshots.find(Boolean)?.document.text.length ?? 0,
   );
-  const nextSliceByFile = new Map<OpenFile, Promise<void>>();
   const filesAwaitingHistory = new WeakSet<OpenFile>();
-  let sliceDeadline = 0;
+  const { runInTimeSlices, yieldIfDue } = createTimeSlices();
 
   const listObjects: FileAnalyzer["listObjects"] = (file, document) => locateObjects(documentCache, file, document);
 
@@ -297,29 +290,6 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     );
   }
 
-  /**
-   * Yields to the event loop. All callers for one file share the next time slice; with one slice each, N callers would
-   * delay a response by N slices.
-   */
-  function waitForNextSlice(file: OpenFile): Promise<void> {
-    return getOrCompute(nextSliceByFile, file, async () => {
-      await new Promise((resolve) => setImmediate(resolve));
-      nextSliceByFile.delete(file);
-      sliceDeadline = performance.now() + timeSliceMs;
-    });
-  }
-
-  /** Runs the steps in time slices. Returns false if an edit made the work obsolete. */
-  async function runInTimeSlices(file: OpenFile, steps: Iterable<void>): Promise<boolean> {
-    const { version } = file;
-    for (const _ of steps) {
-      if (performance.now() < sliceDeadline) continue;
-      await waitForNextSlice(file);
-      if (!Object.is(file.version, version)) return false;
-    }
-    return true;
-  }
-
   function* analyzeInSteps(file: OpenFile): Iterable<void> {
     // Analyze each document right after parsing it. Building the full list first would parse most documents twice.
     for (const document of file.parts)
@@ -378,10 +348,14 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     while (await readHistory(file, firstAnalysis?.get().historyRequest));
   }
 
+  /** The summary is tested first, since finding the document to analyze parses the text. */
+  const needsTypingPause = (document: YamlDocument): boolean =>
+    document.text.length > maxLengthAnalyzedAtOnce &&
+    (document.summary === undefined || !derivedByDocument.has(documentCache.getDocumentToAnalyze(document)));
+
   async function analyze(file: OpenFile): Promise<void> {
     for (;;) {
-      if (file.parts.some((part) => part.text.length > deferredParseMinLength && part.summary === undefined))
-        await waitForDebounce(file, sources.debounceMs);
+      if (file.parts.some(needsTypingPause)) await waitForDebounce(file, sources.debounceMs);
       // In the editor, compute each document's findings while its parse is still cached. Findings that depend on
       // cross-document results are recomputed below. A batch run skips this first pass, since it has already parsed its
       // documents to read their live objects.
@@ -451,7 +425,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     getSnapshots,
     waitForHistory,
     waitForDocuments,
-    yieldIfDue: (file) => (performance.now() < sliceDeadline ? undefined : waitForNextSlice(file)),
+    yieldIfDue,
     bringUpToDate: sources.keepsFresh ? analyzeWithoutHistory : waitForHistory,
     onFileClosed() {
       snapshotCache.clear();
@@ -510,13 +484,4 @@ function toDocumentFinding(
     objectIndex,
     firstOccurrence: { ...firstOccurrence, ...(firstOccurrence.file !== file && { uri }) },
   };
-}
-
-/** Resolves once the file has not been edited for `debounceMs`. */
-async function waitForDebounce(file: OpenFile, debounceMs: number): Promise<void> {
-  for (;;) {
-    const remainingMs = file.editedAt + debounceMs - performance.now();
-    if (remainingMs <= 0) return;
-    await new Promise((resolve) => setTimeout(resolve, remainingMs));
-  }
 }

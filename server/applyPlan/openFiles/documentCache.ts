@@ -92,7 +92,7 @@ const minBatchCacheWeight = 512;
 /** The number of small documents that stay parsed in a batch run. */
 export const maxBatchDocuments: number = (maxParsedDocuments * maxDocumentCacheWeight) / minBatchCacheWeight;
 /** Documents longer than this are parsed only when typing pauses. */
-export const deferredParseMinLength: number = 1024 * 1024;
+const deferredParseMinLength = 1024 * 1024;
 
 /**
  * Creates an LRU cache for results computed per YAML document. A batch run passes over all documents several times, so

@@ -4,6 +4,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
+import { countCalls } from "../../../support/countCalls.ts";
 import { listMenu } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
@@ -120,5 +121,27 @@ test.each([
   await vi.advanceTimersByTimeAsync(1_000);
   await announced;
   expect(await codes()).toContain(code);
+  one.session.dispose();
+});
+
+test("a long document is analyzed once for a run of keystrokes", async () => {
+  vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
+  const one = await start(manifest + "# A line that makes the document long.\n".repeat(2_000));
+  const answers: Promise<unknown>[] = [];
+  const analysisCount = await countCalls("analyzeDocument", async () => {
+    for (const [from, to] of [
+      [3, 6],
+      [6, 7],
+      [7, 8],
+    ]) {
+      one.change(`replicas: ${from}`, `replicas: ${to}`);
+      answers.push(one.identities());
+      await vi.advanceTimersByTimeAsync(5);
+    }
+    await vi.advanceTimersByTimeAsync(20);
+    await Promise.all(answers);
+  });
+  expect(analysisCount).toBe(1);
+  expect(await Promise.all(answers)).toEqual(Array(3).fill([expect.stringContaining("file 8")]));
   one.session.dispose();
 });
