@@ -64,6 +64,29 @@ export const quantityTypeName = "io.k8s.apimachinery.pkg.api.resource.Quantity";
 
 function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, context: NormalizationContext): Value {
   if (value === live) return value;
+  if (!isMap(value) || !isMap(live) || value.size < minCachedMapSize)
+    return computeNormalized(value, live, ref, context);
+  const known = normalizedMaps.get(value);
+  if (
+    known?.live === live &&
+    known.ref === ref &&
+    known.schema === context.schema &&
+    known.isStored === context.isStored
+  )
+    return known.normalized;
+  const normalized = computeNormalized(value, live, ref, context);
+  normalizedMaps.set(value, { ...context, live, ref, normalized });
+  return normalized;
+}
+
+/** Two versions of a CRD's schema are compared at each level above a difference, and each time all of it is normalized. */
+const normalizedMaps = new WeakMap<
+  ValueMap,
+  NormalizationContext & { readonly live: ValueMap; readonly ref: TypeRef; readonly normalized: Value }
+>();
+const minCachedMapSize = 16;
+
+function computeNormalized(value: Value, live: Value | undefined, ref: TypeRef, context: NormalizationContext): Value {
   if (ref.named === quantityTypeName) return canonicalizeQuantity(value, live);
   const { schema } = context;
   const innerTypeName =

@@ -59,7 +59,8 @@ export function isTooLargeToSplit(value: Value | undefined): boolean {
 }
 
 export function isTooLargeToMerge(value: Value | undefined): boolean {
-  return isTooLargeToSplit(value) || ((isList(value) || isMap(value)) && [...value.values()].some(isTooLargeToMerge));
+  if (isList(value) || isMap(value)) for (const child of value.values()) if (isTooLargeToMerge(child)) return true;
+  return isTooLargeToSplit(value);
 }
 
 /** In each list, the items that the file lacks come first. */

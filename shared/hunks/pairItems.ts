@@ -42,7 +42,8 @@ export function pairItems(
   options: PairingOptions = {},
 ): ReadonlyMap<number, number> {
   const { mergeKeys = [], knownPairs, mayDiffer = () => true } = options;
-  const pairs = pairEqualItems(items, others, knownPairs);
+  const isShared = knownPairs === undefined && items.length >= minCachedLength;
+  const pairs = isShared ? new Map(getEqualPairs(items)(others)) : pairEqualItems(items, others, knownPairs);
   if (pairs.size === Math.min(items.length, others.length)) return pairs;
   const taken = new Set(pairs.values());
   const pairIfOpen = (index: number, otherIndex: number): void => {
@@ -62,6 +63,10 @@ export function pairItems(
       if (equalValues(valueAt(item, "name") ?? null, valueAt(others[index], "name") ?? null)) pairIfOpen(index, index);
   return pairs;
 }
+
+/** The merge, the hunks and the wording each pair the same versions of a list. Short ones are not worth an entry. */
+const getEqualPairs = memoize((items: ValueList) => memoize((others: ValueList) => pairEqualItems(items, others)));
+const minCachedLength = 64;
 
 /** The first step of `pairItems`, for a caller to which a changed item is another item. */
 export function pairEqualItems(

@@ -29,11 +29,12 @@ export function replaceNewSecrets(
   const originalsByToken = new Map<string, Value>();
 
   function mask(value: Value, search: SecretSearch): Value {
-    const numbers = new Map(listScalars(value).flatMap((one) => (typeof one === "string" ? [] : [[String(one), one]])));
+    let numbers: ReadonlyMap<string, Value> | undefined;
     return maskLikelySecrets(value, path, digest, (text, likely) => {
       const ranges = joinRanges([...likely, ...search(text)]);
       for (const { start, end } of ranges) {
         const part = text.slice(start, end);
+        numbers ??= new Map(listScalars(value).flatMap((one) => (typeof one === "string" ? [] : [[String(one), one]])));
         originalsByToken.set(maskLine(part, digest), part).set(maskText(part, digest), numbers.get(part) ?? part);
       }
       return ranges;

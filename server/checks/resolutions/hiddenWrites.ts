@@ -64,6 +64,13 @@ export function describeWithheldValues({ kind }: Dispute, { options = [] }: Prop
 
 /** Whether a write brings a hidden value into a manifest that lacks it. The gate has other words for a masked value. */
 export function addsHiddenValue(snapshot: Snapshot, write: FieldValueWrite, searchUnit?: SecretSearch): boolean {
+  return searchUnit === undefined ? getWriteJudge(snapshot)(write) : judgeWrite(snapshot, write, searchUnit);
+}
+
+/** Memoized, since each write is judged here and again by the gate, and its value may be most of a large object. */
+const getWriteJudge = memoize((snapshot: Snapshot) => memoize((write: FieldValueWrite) => judgeWrite(snapshot, write)));
+
+function judgeWrite(snapshot: Snapshot, write: FieldValueWrite, searchUnit?: SecretSearch): boolean {
   if (containsMaskToken(write.value)) return false;
   const kept = keepOwnParts(snapshot, write, searchUnit);
   return kept === undefined || !equalValues(kept, write.value);

@@ -5,8 +5,9 @@
 
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
-import { isList, isMap, stringAt, type Value } from "../../fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, type ValueList, type ValueMap } from "../../fieldpath/value.ts";
 import { isMultiLineText, listLineChanges } from "../../hunks/lines.ts";
+import { memoize } from "../../util/collections.ts";
 
 export type AccessTopic = "permissions" | "traffic";
 
@@ -112,7 +113,7 @@ export function differsInAccessRules(
   if (path.some((step) => step.kind === "field" && isAccessKey(step.name))) return true;
   return (
     differsInRuleText(object, path, value, otherValue) ||
-    !equalValues(listNestedRules(value), listNestedRules(otherValue))
+    !equalValues(getNestedRules(value), getNestedRules(otherValue))
   );
 }
 
@@ -134,6 +135,13 @@ export function differsInRuleText(
   const lines = listLineChanges(text, otherText).flatMap(({ before, after }) => [...before.lines, ...after.lines]);
   return [...names, ...lines].some((words) => accessWords.test(words));
 }
+
+function getNestedRules(value: Value | undefined): readonly Value[] {
+  return isList(value) || isMap(value) ? getRulesOfCollection(value) : [];
+}
+
+/** Memoized, since each choice for a field asks again, and the live value outlasts a keystroke. */
+const getRulesOfCollection = memoize<ValueList | ValueMap, readonly Value[]>(listNestedRules);
 
 function listNestedRules(value: Value | undefined): readonly Value[] {
   if (isList(value)) return value.flatMap(listNestedRules);
