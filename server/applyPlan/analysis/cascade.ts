@@ -2,8 +2,15 @@
  * Finds cascading deletions: deleting a deployer's object can delete everything that it deployed, including further
  * deployer objects.
  */
+
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
+import {
+  type DeletionDoubt,
+  mayBeDeleted,
+  toDeletionRow,
+  toOutline,
+} from "../../../shared/ownership/model/deletion.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
@@ -18,28 +25,19 @@ import {
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import type { SessionSources } from "../liveState/sources.ts";
-import type { DeletionDoubt } from "../types/deletions.ts";
 import { listTrackedClaims } from "./dataEvidence.ts";
-import { toOutline } from "./deletionTable.ts";
 import type { RemovedObject } from "./removalFindings.ts";
 import { describeUnreadRemovals, doubtUnreadRemoval, type UnreadRemoval } from "./unreadRemovals.ts";
 
 export interface CascadedRemovals {
-  /** The objects deleted by cascade. Each has the source location of the removal that causes it. */
+  /** The objects that go by cascade, or may. Each has the source location of the removal that causes it. */
   readonly objects: readonly RemovedObject[];
   /**
    * The keys of the objects that the caller must read from the cluster. Their live state may reveal more cascaded
    * objects.
    */
   readonly keysToRead: readonly ObjectKey[];
-  /** The objects that would go by cascade, and whose live objects are not known. */
-  readonly unknown: readonly UnknownRemoval[];
   readonly gaps: readonly NotCheckedReason[];
-}
-
-/** An object that the deployer deletes, unless something that is not known keeps it. */
-export interface UnknownRemoval extends RemovedObject {
-  readonly doubt: DeletionDoubt;
 }
 
 /** Limits on following a cascade, since every object in it is read from the cluster. */
@@ -62,18 +60,18 @@ export function findCascadedRemovals(
   removals: readonly RemovedObject[],
   renderedKeys: readonly ObjectKey[],
 ): CascadedRemovals {
-  const deletions = removals.filter(({ notPrunedReason }) => notPrunedReason === undefined);
+  const deletions = removals.filter(mayBeDeleted);
   const directCount = deletions.length;
   const seenIds = new Set(deletions.map(({ key }) => getObjectId(key)));
   const adoptedKeys = indexObjectKeys(directCount === 0 ? [] : renderedKeys);
   const keysToRead: ObjectKey[] = [];
   const incompleteOwners = new Set<string>();
   const unreadRemovals: UnreadRemoval[] = [];
-  const unknown: UnknownRemoval[] = [];
+  const unknown: RemovedObject[] = [];
   const unlistedGenerators: { name: string; managedCount: number }[] = [];
   const claimGaps: NotCheckedReason[] = [];
   for (const deletion of deletions) {
-    const { key: ownerKey, live: owner, file, range, race } = deletion;
+    const { key: ownerKey, live: owner, file, range, outcome } = deletion;
     const cascade = findCascadingDeletion(owner);
     if (cascade === undefined) continue;
     const ownerName = formatObjectKey(ownerKey);
@@ -88,20 +86,21 @@ export function findCascadedRemovals(
       if (answer !== undefined) keysToRead.push(key);
       const object = answer && getUpToDateLiveObject(answer);
       if (answer?.state === "absent" || answer?.state === "noSuchKind") continue;
-      const toRemoval = (liveObject: Value): RemovedObject => ({
-        ...cascade.policy,
-        unit: ownerName,
-        owner: ownerKey,
-        notPrunedReason: undefined,
-        cause: `it goes with ${ownerName}`,
-        cascades: hasCascadingDeletion(liveObject),
-        ...(race && { race }),
-        key,
-        live: liveObject,
-        successor: undefined,
-        file,
-        ...(range && { range }),
-      });
+      const toRemoval = (live: Value, doubt?: DeletionDoubt): RemovedObject => {
+        const origin = { unit: ownerName, cause: `it goes with ${ownerName}`, notPrunedReason: undefined };
+        const row = toDeletionRow({ ...cascade.policy, ...origin, live, cascades: hasCascadingDeletion(live) }, doubt);
+        // What goes with an object in doubt is in the same doubt.
+        const isInherited = outcome.kind === "deleted" ? !outcome.isCertain && doubt === undefined : true;
+        return {
+          ...row,
+          ...(isInherited && { outcome }),
+          key,
+          owner: ownerKey,
+          successor: undefined,
+          file,
+          ...(range && { range }),
+        };
+      };
       if (answer !== undefined && isFailedRead(getGapCauseOfRead(answer))) {
         unreadRemovals.push({ key, answer });
         continue;
@@ -109,14 +108,14 @@ export function findCascadedRemovals(
       if (object === undefined || answer === undefined || !("source" in answer)) {
         incompleteOwners.add(ownerName);
         const doubt = doubtUnreadRemoval({ key, answer: answer ?? { state: "off", message: "there are too many" } });
-        if (answer?.state !== "pending") unknown.push({ ...toRemoval(toOutline(key)), doubt });
+        if (answer?.state !== "pending") unknown.push(toRemoval(toOutline(key), doubt));
         continue;
       }
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined) continue;
       const isDeleted = cascade.deletesObject(object);
       if (isDeleted === undefined) {
         incompleteOwners.add(ownerName);
-        unknown.push({ ...toRemoval(object), source: answer.source, doubt: undecidedCascade });
+        unknown.push({ ...toRemoval(object, undecidedCascade), source: answer.source });
       }
       if (!isDeleted) continue;
       seenIds.add(getObjectId(key));
@@ -131,9 +130,8 @@ export function findCascadedRemovals(
   };
   const readGaps = [...describeUnreadRemovals(unreadRemovals, "deployed by a deleted object"), ...claimGaps];
   return {
-    objects: deletions.slice(directCount),
+    objects: [...deletions.slice(directCount), ...unknown],
     keysToRead,
-    unknown,
     gaps: incompleteOwners.size === 0 ? readGaps : [...readGaps, gap],
   };
 }

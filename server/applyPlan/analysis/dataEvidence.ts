@@ -7,6 +7,7 @@ import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { dependsOnOwnedClaims, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { DataImpact, DeletedClaim } from "../../../shared/ownership/model/data.ts";
+import { mayBeDeleted } from "../../../shared/ownership/model/deletion.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
@@ -32,8 +33,8 @@ export interface DataScope extends Pick<FileConfig, "target" | "dataKinds"> {
   readonly deletingVolumes?: readonly string[] | undefined;
 }
 
-interface JudgedRemovals<Removal> {
-  readonly objects: readonly Removal[];
+interface JudgedRemovals {
+  readonly objects: readonly RemovedObject[];
   /** The volumes that the caller must read from the cluster. */
   readonly keysToRead: readonly ObjectKey[];
   readonly gap: NotCheckedReason | undefined;
@@ -42,11 +43,11 @@ interface JudgedRemovals<Removal> {
 const claimKind = "PersistentVolumeClaim";
 
 /** Sets each removal's `dataImpact`, which says whether the deletion loses data. */
-export function judgeRemovals<Removal extends RemovedObject>(
+export function judgeRemovals(
   sources: SessionSources,
   scope: DataScope,
-  removals: readonly Removal[],
-): JudgedRemovals<Removal> {
+  removals: readonly RemovedObject[],
+): JudgedRemovals {
   const { target, dataKinds, deletingVolumes = [] } = scope;
   const keysToRead: ObjectKey[] = [];
   const unresolvedNames: string[] = [];
@@ -60,8 +61,8 @@ export function judgeRemovals<Removal extends RemovedObject>(
     return stringAt(volume, "spec", "persistentVolumeReclaimPolicy") === "Retain" ? name : undefined;
   }
 
-  function judge(removal: Removal): Removal {
-    if (removal.notPrunedReason !== undefined) return removal;
+  function judge(removal: RemovedObject): RemovedObject {
+    if (!mayBeDeleted(removal)) return removal;
     const { key, live, successor } = removal;
     const liveClaims = listDeletedClaims(sources, target, removal);
     // Ignore a retained volume if the object is being renamed: the new object does not get that volume, and starts
@@ -152,8 +153,9 @@ export async function fetchOwnedClaims(
 }
 
 /** A simulated cluster runs no operator, so it has no owned claims. */
-function isDeletedInCluster({ source, notPrunedReason }: RemovedObject): boolean {
-  return notPrunedReason === undefined && source?.from === "cluster" && !source.isSimulated;
+function isDeletedInCluster(removal: RemovedObject): boolean {
+  const { source } = removal;
+  return mayBeDeleted(removal) && source?.from === "cluster" && !source.isSimulated;
 }
 
 /**

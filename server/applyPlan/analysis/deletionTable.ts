@@ -1,12 +1,20 @@
 /**
- * Computes the table of one apply's deletions: its inventory minus its rendering. Invariant: an object is in the table
+ * Computes the rows of one apply's deletions: its inventory minus its rendering. Invariant: an object is in the table
  * before anything is decided about it, and leaves it only if the cluster says that it is gone. Where the rendering or
  * the live object is not fully known, its outcome is "unknown".
  */
 
-import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { mayHoldData } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
+import {
+  type DeletionDoubt,
+  type DeletionOutcome,
+  type DeletionRow,
+  toDeletionRow,
+  toOutline,
+} from "../../../shared/ownership/model/deletion.ts";
 import { getUpToDateLiveObject, type LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
@@ -18,7 +26,6 @@ import {
   resolvePrunedObjects,
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { DeletionDoubt, DeletionOutcome } from "../types/deletions.ts";
 import type { DataScope } from "./dataEvidence.ts";
 import {
   findHookOfSameName,
@@ -40,15 +47,9 @@ export interface Departures {
   readonly gap: NotCheckedReason | undefined;
 }
 
-interface DeletionRow {
-  readonly key: ObjectKey;
-  readonly outcome: DeletionOutcome;
-  /** What the deployer does with the object if the apply lacks it. Absent where that is of no consequence. */
-  readonly removal?: RemovedObject | undefined;
-}
-
 interface DeletionTable {
-  readonly rows: readonly DeletionRow[];
+  /** A row has a location only if there is something to say of it that the plan's gaps do not. */
+  readonly rows: readonly (DeletionRow | RemovedObject)[];
   /** The objects that are due for deletion, and could not be read. */
   readonly readGaps: readonly NotCheckedReason[];
 }
@@ -116,10 +117,10 @@ export function needsRead({ key, doubt }: Departure, { dataKinds }: Pick<DataSco
 export function decideOutcomes(departures: readonly Departure[], evidence: RowEvidence): DeletionTable {
   const unreadRemovals: UnreadRemoval[] = [];
 
-  function decide(departure: Departure): DeletionRow | undefined {
+  function decide(departure: Departure): DeletionRow | RemovedObject | undefined {
     const { key: listedKey, doubt, isRehashed } = departure;
     if (doubt !== undefined && !needsRead(departure, evidence))
-      return { key: listedKey, outcome: { kind: "unknown", ...doubt } };
+      return toSilentRow(listedKey, { kind: "unknown", ...doubt });
     const answer = evidence.read(listedKey);
     if (answer.state === "absent" || answer.state === "noSuchKind") return undefined;
     const object = getUpToDateLiveObject(answer);
@@ -132,11 +133,8 @@ export function decideOutcomes(departures: readonly Departure[], evidence: RowEv
     const isInCluster = answer.source.from === "cluster" && !answer.source.isSimulated;
     const namespace = isInCluster ? stringAt(object, "metadata", "namespace") : undefined;
     const key = namespace === undefined ? listedKey : { ...listedKey, namespace };
-    if (!evidence.isTracked(object)) return { key, outcome: { kind: "moved" } };
-    const removal = askDeployer({ ...departure, key }, object, evidence);
-    return removal === undefined
-      ? { key, outcome: { kind: "moved" } }
-      : toRow({ ...removal, source: answer.source }, doubt);
+    const row = evidence.isTracked(object) ? askDeployer({ ...departure, key }, object, evidence) : undefined;
+    return row === undefined ? toSilentRow(key, { kind: "moved" }) : { ...row, source: answer.source };
   }
 
   // Flux hashes the decrypted text of a generator's input, so with SOPS another hash is no sign of another object.
@@ -152,20 +150,12 @@ function decideUnread(departure: Departure, answer: LiveLookupResult, evidence: 
   const doubt = departure.doubt ?? doubtUnreadRemoval({ key, answer });
   // A failed read has an exit code of its own, and a pending one will have an answer.
   const isSettled = answer.state !== "pending" && !isFailedRead(doubt.gap.cause);
-  const removal = isSettled ? askDeployer(departure, toOutline(key), evidence) : undefined;
-  return removal === undefined ? { key, outcome: { kind: "unknown", ...doubt } } : toRow(removal, doubt);
+  const row = isSettled ? askDeployer({ ...departure, doubt }, toOutline(key), evidence) : undefined;
+  return row ?? toSilentRow(key, { kind: "unknown", ...doubt });
 }
 
-/** Stands for an object of which only the key is known. */
-export function toOutline({ apiVersion, kind, namespace, name }: ObjectKey): Value {
-  return fromPlainJson({ apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } });
-}
-
-function toRow(removal: RemovedObject, doubt: DeletionDoubt | undefined): DeletionRow {
-  const { key, notPrunedReason, race } = removal;
-  if (notPrunedReason !== undefined)
-    return { key, outcome: { kind: "kept", reason: notPrunedReason }, ...(doubt === undefined && { removal }) };
-  return { key, removal, outcome: doubt ? { kind: "unknown", ...doubt } : { kind: "deleted", condition: race } };
+function toSilentRow(key: ObjectKey, outcome: DeletionOutcome): DeletionRow {
+  return { key, live: toOutline(key), outcome };
 }
 
 /**
@@ -173,28 +163,32 @@ function toRow(removal: RemovedObject, doubt: DeletionDoubt | undefined): Deleti
  * runs, since the hook's own entry in the plan describes the effect.
  */
 function askDeployer(
-  { key, successor, isRehashed }: Departure,
+  { key, successor, isRehashed, doubt }: Departure,
   object: Value,
   { config, summary, dataKinds }: RowEvidence,
-): RemovedObject | undefined {
+): DeletionRow | RemovedObject | undefined {
+  function decide(pruned: PrunedObject, place: Omit<RemovedObject, "key" | "live" | "outcome">): DeletionRow {
+    const row = { ...toDeletionRow(pruned, doubt), key };
+    // An object that would stay anyway is not worth a note while it may not even have left the files.
+    return row.outcome.kind === "kept" && doubt !== undefined ? row : { ...row, ...place };
+  }
   const hook = findHookOfSameName(summary, key);
   if (hook !== undefined) {
     const { file, range, running } = hook;
     const [pruned] = resolvePrunedObjects(config, [object], { hook, dataKinds });
     if (pruned === undefined || (pruned.notPrunedReason !== undefined && running !== undefined)) return undefined;
-    return { ...pruned, file, ...(range && { range }), successor: undefined, key };
+    return decide(pruned, { file, ...(range && { range }), successor: undefined });
   }
   const cause = summary.findDisablingHelmValue?.(key);
   const asRendered =
     successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
   const [pruned] = resolvePrunedObjects(config, [object], { successor: asRendered });
   return (
-    pruned && {
-      ...pruned,
+    pruned &&
+    decide(pruned, {
       ...(cause ?? locateUntracedRemoval(summary, object)),
       successor: cause === undefined ? successor : undefined,
       ...(isRehashed && { isRehashed }),
-      key,
-    }
+    })
   );
 }

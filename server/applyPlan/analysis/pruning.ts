@@ -25,7 +25,7 @@ import { belongsToRelease, type Inventory } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
-import { type CascadedRemovals, findCascadedRemovals, type UnknownRemoval } from "./cascade.ts";
+import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
 import { type DataScope, fetchOwnedClaims, judgeRemovals, listDeletingVolumes } from "./dataEvidence.ts";
 import { type Departures, decideOutcomes, listDepartures, needsRead } from "./deletionTable.ts";
 import type { PlacementResolver } from "./placements.ts";
@@ -69,7 +69,7 @@ export interface Removals {
    */
   readonly expected: readonly RemovedObject[];
   /** The objects that may hold data or have deployed some, and whose outcome is unknown. */
-  readonly unknown: readonly UnknownRemoval[];
+  readonly unknown: readonly RemovedObject[];
   /** The objects that the caller must read: those of a cascade, and the volumes of deleted claims. */
   readonly cascadeKeysToRead: readonly ObjectKey[];
   /** Why the list of removals may be incomplete. */
@@ -163,20 +163,13 @@ export function createPruneAnalyzer(
     const followCascade = (removals: readonly RemovedObject[]): CascadedRemovals =>
       findCascadedRemovals(sources, target, removals, summary?.objects ?? []);
 
-    const decided = rows.flatMap(({ outcome, removal }) => (outcome.kind === "unknown" ? [] : (removal ?? [])));
-    const cascade = followCascade(decided);
-    // What goes with an object in doubt is in the same doubt.
-    const doubtful = rows.flatMap(({ outcome, removal }) => {
-      if (outcome.kind !== "unknown" || removal === undefined) return [];
-      const { objects, unknown, keysToRead } = followCascade([removal]);
-      return { keysToRead, objects: [removal, ...objects, ...unknown].map((one) => ({ ...one, doubt: outcome })) };
-    });
-    const withDoubtful = {
-      ...cascade,
-      unknown: [...cascade.unknown, ...doubtful.flatMap(({ objects }) => objects)],
-      keysToRead: [...cascade.keysToRead, ...doubtful.flatMap(({ keysToRead }) => keysToRead)],
-    };
-    return mergeCascadedRemovals(sources, scope, decided, withDoubtful, gaps);
+    const removals = rows.filter((row) => "file" in row);
+    const cascade = followCascade(removals.filter(isDecided));
+    // The cascade of an object in doubt adds no gap to that of the doubt itself.
+    const possible = followCascade(removals.filter((row) => !isDecided(row)));
+    const objects = [...cascade.objects, ...possible.objects];
+    const keysToRead = [...cascade.keysToRead, ...possible.keysToRead];
+    return mergeCascadedRemovals(sources, scope, removals, { ...cascade, objects, keysToRead }, gaps);
   }
 
   function getInventoryComparison(
@@ -279,10 +272,15 @@ export function mergeCascadedRemovals(
   cascade: CascadedRemovals,
   gaps: readonly (NotCheckedReason | undefined)[],
 ): Removals {
-  const judged = judgeRemovals(sources, scope, [...removals, ...cascade.objects]);
-  const direct = judged.objects.slice(0, removals.length);
-  const cascaded = judged.objects.slice(removals.length);
-  const unknown = judgeRemovals(sources, scope, cascade.unknown);
+  const rows = [...removals, ...cascade.objects];
+  const judged = judgeRemovals(sources, scope, rows.filter(isDecided));
+  const direct = judged.objects.filter(({ owner }) => owner === undefined);
+  const cascaded = judged.objects.filter(({ owner }) => owner !== undefined);
+  const unknown = judgeRemovals(
+    sources,
+    scope,
+    rows.filter((row) => !isDecided(row)),
+  );
   const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean =>
     isRehashed === true && leftover === undefined;
   // A deletion that the project config exempts from data loss keeps its finding, so that the exemption is visible.
@@ -295,6 +293,10 @@ export function mergeCascadedRemovals(
     cascadeKeysToRead: [...cascade.keysToRead, ...judged.keysToRead, ...unknown.keysToRead],
     gaps: [...gaps, ...cascade.gaps, judged.gap].filter((gap) => gap !== undefined),
   };
+}
+
+function isDecided({ outcome }: RemovedObject): boolean {
+  return outcome.kind !== "unknown";
 }
 
 function listAllRemovals({ objects, expected, unknown }: Removals): readonly RemovedObject[] {

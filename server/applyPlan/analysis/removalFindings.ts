@@ -5,17 +5,12 @@ import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation, readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
 import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
+import { type DeletionRow, mayBeDeleted } from "../../../shared/ownership/model/deletion.ts";
 import { composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
 import type { LiveSource } from "../../../shared/ownership/model/snapshot.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";
-import {
-  createFindingUnlessSuppressed,
-  describePrunedObjects,
-  explainPrunedObject,
-  removesObject,
-} from "../../checks/rules/public.ts";
+import { describeDeletions, explainPrunedObject } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import {
   findDeployer,
@@ -45,6 +40,7 @@ import {
   locateChartLine,
   toSourceLocation,
 } from "./chartLines.ts";
+import { createDeletionFinding } from "./deletionFinding.ts";
 
 interface RemovalLocation {
   readonly file: string;
@@ -55,11 +51,11 @@ interface RemovalLocation {
   readonly causeValue?: DisablingChartValue["causeValue"];
 }
 
-export interface RemovedObject extends NoLongerRenderedObject, PrunedObject, RemovalLocation {
+/** A row of an inventory, about which its deployer was asked. */
+export interface RemovedObject extends DeletionRow, RemovalLocation, Pick<NoLongerRenderedObject, "isRehashed"> {
+  readonly successor: NoLongerRenderedObject["successor"];
   /** Absent if the object could not be read. */
   readonly source?: LiveSource;
-  /** For a cascaded deletion, the object whose deletion causes this object to be deleted. */
-  readonly owner?: ObjectKey;
 }
 
 /** A hook of a Helm release, located at its hook annotation. */
@@ -233,22 +229,16 @@ export function createRemovalFindings(
       return { markdown, range: finding.range, actions: [], fixes: [], fixLinksOffset: offset };
     },
     describeDeletions(appliedFile) {
-      const deletions = getRemovals(appliedFile).filter(({ notPrunedReason }) => notPrunedReason === undefined);
-      return deletions.length === 0 ? undefined : composeFindingHeadline(describePrunedObjects(deletions, undefined));
+      const deletions = getRemovals(appliedFile).filter(mayBeDeleted);
+      return deletions.length === 0 ? undefined : composeFindingHeadline(describeDeletions(deletions));
     },
   };
 }
 
 /** Creates the finding for a removal, located in `file`. Returns undefined if the user has suppressed it. */
-export function createRemovalFinding(
-  file: OpenFile,
-  removal: RemovedObject,
-  statement: ReturnType<typeof describePrunedObjects> = describePrunedObjects([removal], removal.source),
-): ObjectFinding<FileFinding> | undefined {
-  const finding = createFindingUnlessSuppressed(file, removesObject, {
-    ...statement,
-    range: (removal.file === file.path ? removal.range : undefined) ?? locateFileAnchorKey(file),
-  });
+export function createRemovalFinding(file: OpenFile, removal: RemovedObject): ObjectFinding<FileFinding> | undefined {
+  const range = (removal.file === file.path ? removal.range : undefined) ?? locateFileAnchorKey(file);
+  const finding = createDeletionFinding(removal, { range }, file);
   return finding && { ...finding, object: removal.key, document: 0, item: 0 };
 }
 

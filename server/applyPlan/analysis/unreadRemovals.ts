@@ -1,5 +1,6 @@
 /** Words the gaps for objects that an apply may delete, and that could not be read. */
 
+import type { DeletionDoubt } from "../../../shared/ownership/model/deletion.ts";
 import { describeScopeFlag } from "../../../shared/ownership/model/nextStep.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -8,7 +9,6 @@ import { formatList } from "../../../shared/util/text.ts";
 import type { NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
-import type { DeletionDoubt } from "../types/deletions.ts";
 
 export interface UnreadRemoval {
   readonly key: ObjectKey;

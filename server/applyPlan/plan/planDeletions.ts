@@ -1,4 +1,3 @@
-import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
 import { mayHoldData } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
@@ -6,17 +5,14 @@ import { decodeLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { compareByDataLoss, deletionLosesData } from "../../checks/rules/public.ts";
 import type { NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
-import type { UnknownRemoval } from "../analysis/cascade.ts";
 import type { Removals } from "../analysis/pruning.ts";
 import { createRemovalFinding, type RemovedObject } from "../analysis/removalFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { UnknownDeletion } from "../types/deletions.ts";
-import type { FileFinding, ObjectFinding } from "../types/findings.ts";
 import type { Gap } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import type { PlanOptions } from "../types/planOptions.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
-import { describeUnknownDeletion, toUnknownDeletion } from "./unknownDeletions.ts";
+import { planRow, planUnknownRows } from "./planRow.ts";
 
 const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace: undefined, name: "" };
 
@@ -67,7 +63,6 @@ export function planRemovedObjects(
   texts: ReadonlyMap<string, string>,
   options: PlanOptions,
 ): Pick<PlanFragment, "objects" | "unknownDeletions"> {
-  const expectedRemovals = new Set(removals.expected);
   // The status bar item names lost data, so keep data loss findings even with `objectFindings: false`.
   const reported = new Set(
     removals.objects.filter((removal) => options.objectFindings !== false || deletionLosesData(removal)),
@@ -76,50 +71,24 @@ export function planRemovedObjects(
   const getFile = (file: string): OpenFile =>
     getOrCompute(filesByPath, file, () => fileAt(file, texts.get(file) ?? ""));
 
-  function planDecided(removal: RemovedObject): PlannedObject {
-    const hasFinding = reported.has(removal) && removal.successor === undefined && !expectedRemovals.has(removal);
-    return planRemoval(removal, hasFinding ? createRemovalFinding(getFile(removal.file), removal) : undefined);
-  }
-
-  function planUnknown(removal: UnknownRemoval): UnknownDeletion {
-    const { doubt, file } = removal;
-    const finding = createRemovalFinding(getFile(file), removal, describeUnknownDeletion(removal, doubt));
-    return toUnknownDeletion(planRemoval(removal, finding), doubt);
-  }
-
-  function planRemoval(removal: RemovedObject, finding: ObjectFinding<FileFinding> | undefined): PlannedObject {
-    const { key, live, notPrunedReason, file, successor, causeValue } = removal;
+  function planRemoval(removal: RemovedObject): PlannedObject {
+    const { key, live, outcome, file, successor, causeValue } = removal;
+    // The rule reports a renamed object at its successor.
+    const hasFinding = outcome.kind === "unknown" || (reported.has(removal) && successor === undefined);
+    const finding = hasFinding ? createRemovalFinding(getFile(file), removal) : undefined;
     const findings = finding === undefined ? [] : [{ ...finding, file, related: [], causeValue }];
-    const isKept = notPrunedReason !== undefined;
-    const stateBefore = options.states ? decodeLiveObject(live) : undefined;
+    const before = options.states && outcome.kind !== "unknown" ? decodeLiveObject(live) : undefined;
     const { type } = kinds.getKindInfo(appliedFile.target, key.apiVersion, key.kind);
     const commonStateFields = { type, names: appliedFile.names, isUnknown: () => false, locate: () => undefined };
     return {
-      object: key,
-      action: isKept ? "unchanged" : "delete",
-      ...(!isKept && removal.race !== undefined && { timing: { when: "maybe", cause: "race" } }),
-      removal: {
-        owner: removal.owner,
-        sparedBy: removal.sparedBy,
-        successor,
-        protection: removal.protection,
-        cascades: removal.cascades === true,
-        ...(key.kind === "CustomResourceDefinition" && {
-          definedKind: `${stringAt(live, "spec", "group")}/${stringAt(live, "spec", "names", "kind")}`,
-        }),
-      },
-      file,
-      range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },
-      findings,
+      ...planRow(removal, { file, range: finding?.range ?? removal.range ?? { start: 0, end: 0 } }, findings),
       secrets: { written: [], live: collectSecrets(live), liveNames: [] },
-      ...(stateBefore && {
-        states: { ...commonStateFields, before: stateBefore, after: isKept ? stateBefore : undefined },
-      }),
+      ...(before && { states: { ...commonStateFields, before, after: outcome.kind === "kept" ? before : undefined } }),
     };
   }
 
   return {
-    objects: [...removals.objects.toSorted(compareByDataLoss), ...removals.expected].map(planDecided),
-    unknownDeletions: removals.unknown.filter(deletionLosesData).map(planUnknown),
+    objects: [...removals.objects.toSorted(compareByDataLoss), ...removals.expected].map(planRemoval),
+    unknownDeletions: planUnknownRows(removals.unknown, planRemoval),
   };
 }

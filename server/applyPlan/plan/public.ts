@@ -23,6 +23,7 @@ export {
 export { describeOtherClusters, isForOtherCluster, setAside } from "./otherCluster.ts";
 export { createUnrenderedGap, planRenderProblems } from "./planBuild.ts";
 export { estimatedRemovalsNote } from "./planFile.ts";
+export { planRow, planUnknownRows } from "./planRow.ts";
 export { findOldErrors, markPreexisting, mayBePreexisting, noteOldErrors, splitPreexisting } from "./preexisting.ts";
 export { isAboutField, listRows } from "./rows.ts";
 export { isDecidedByComparison, runUnit } from "./runUnit.ts";
@@ -54,7 +55,6 @@ export { toPlan } from "./toPlan.ts";
 export { describeUnansweredList } from "./unansweredList.ts";
 export { formatUnitCounts } from "./unitCounts.ts";
 export { getReferentId, mayBreakOwnReference, satisfies } from "./unitLinks.ts";
-export { describeUnknownDeletion, toUnknownDeletion } from "./unknownDeletions.ts";
 export {
   appendVerdict,
   applierQuestion,

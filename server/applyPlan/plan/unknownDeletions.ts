@@ -4,43 +4,12 @@
  * show that it changes nothing.
  */
 
-import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
-import type { Finding, FindingStatement } from "../../../shared/ownership/model/finding.ts";
-import { describeScopeFlag, formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
-import { describePrunedObjects } from "../../checks/rules/public.ts";
+import { describeScopeFlag } from "../../../shared/ownership/model/nextStep.ts";
 import { isChange } from "../../desiredState/deployers/public.ts";
-import type { DeletionDoubt, UnknownDeletion } from "../types/deletions.ts";
 import type { Gap, PredictedUnit } from "../types/plan.ts";
-import type { PlannedObject } from "../types/plannedObject.ts";
 import { willUnitFail } from "./summary.ts";
 
 const claimKind = "PersistentVolumeClaim";
-
-export function describeUnknownDeletion(
-  pruned: PrunedObject,
-  { gap: { cause, nextStep }, condition }: DeletionDoubt,
-): FindingStatement & Pick<Finding, "path" | "severity"> {
-  const steps = [...(nextStep ? [formatNextStep(nextStep)] : []), `If it stays, pass ${describeScopeFlag(cause)}`];
-  const possible = {
-    ...pruned,
-    cause: pruned.cause ?? `what was rendered of ${pruned.unit} lacks it`,
-    race: condition,
-  };
-  return {
-    ...describePrunedObjects([possible], undefined),
-    advice: steps.join(". "),
-  };
-}
-
-/** Turns the entry of a deletion into that of an object which was not checked. */
-export function toUnknownDeletion(
-  { states: _, timing: __, ...planned }: PlannedObject,
-  { gap, isSignOfChange }: DeletionDoubt,
-): UnknownDeletion {
-  // The finding and the gap of the plan say why.
-  const notChecked = { ...gap, reason: "it may be deleted" };
-  return { planned: { ...planned, action: "notChecked", notChecked }, isSignOfChange };
-}
 
 export function reportUnknownDeletions(predicted: PredictedUnit): PredictedUnit {
   const { unknownDeletions = [], hasAllObjectsOfBase, ...run } = predicted;

@@ -2,6 +2,7 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { toDeletionRow } from "../../../shared/ownership/model/deletion.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { getClusterLookupNamespace } from "../../../shared/ownership/prediction/sentObject.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -125,12 +126,13 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
         if (!isKnown || !(isCertain || doubt)) return [];
         const cause = isDeleted ? `it goes with ${policy.unit}` : `${policy.unit} no longer generates it`;
         const pruning = isDeleted ? { ...policy, preventPruneAdvice: `To keep it, keep ${policy.unit}` } : policy;
-        const removal = { ...pruning, cause, ...(!isCertain && { race: doubt ?? "" }), file, range };
+        const removal = { ...pruning, cause, ...(!isCertain && { race: doubt ?? "" }) };
         return [
           {
-            ...removal,
+            ...toDeletionRow({ ...removal, live: object }),
             key,
-            live: object,
+            file,
+            range,
             source: liveAnswer.source,
             successor: undefined,
             cascades: hasCascadingDeletion(object),

@@ -7,6 +7,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { Masking } from "../../../shared/masking/hiddenValues.ts";
+import type { DeletionDoubt } from "../../../shared/ownership/model/deletion.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import type {
@@ -17,7 +18,6 @@ import type {
   UnitDecision,
 } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { UnknownDeletion } from "./deletions.ts";
 import type { UnitFinding } from "./findings.ts";
 import type { UnitLinks } from "./links.ts";
 import type { PlannedObject } from "./plannedObject.ts";
@@ -102,6 +102,11 @@ export interface Plan {
   readonly chart?: PlannedChart | undefined;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */
   readonly release?: NonNullable<RenderedUnit["release"]>;
+}
+
+/** The entry of an object with data whose outcome is unknown, should the plan report it. */
+export interface UnknownDeletion extends Pick<DeletionDoubt, "isSignOfChange"> {
+  readonly planned: PlannedObject;
 }
 
 interface PlannedChart {

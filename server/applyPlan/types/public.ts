@@ -2,7 +2,6 @@
 
 export type { Approved, FileEdits } from "./change.ts";
 export type { ChangedFile } from "./changedFiles.ts";
-export type { DeletionDoubt, DeletionOutcome } from "./deletions.ts";
 export type {
   FileFinding,
   FileFix,

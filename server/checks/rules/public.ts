@@ -74,7 +74,7 @@ export { removesField } from "./removals/removesField.ts";
 export {
   compareByDataLoss,
   deletionLosesData,
-  describePrunedObjects,
+  describeDeletions,
   explainPrunedObject,
   removesObject,
 } from "./removals/removesObject.ts";

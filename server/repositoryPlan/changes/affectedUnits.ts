@@ -14,7 +14,7 @@
  *   finds it.
  *
  * What the two revisions add to a prediction, from the evidence in `buildRecords.ts`:
- * - `deletionTable.ts` gives a row to each object that only the base deploys, before causes are located.
+ * - `baseRows.ts` gives a row to each object that only the base deploys, before causes are located.
  * - `renderedEdits.ts` holds the objects that a plan sends against the unit's two renderings.
  * - `accountForFiles.ts` then gives each changed file a status.
  *

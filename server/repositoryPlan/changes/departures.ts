@@ -1,11 +1,12 @@
 /**
  * Lists the objects that a unit has in the base revision, and is not known to have in the head. They are the rows of
- * `deletionTable.ts`. Only renderings and files are read, so no prediction can hide one.
+ * `baseRows.ts`. Only renderings and files are read, so no prediction can hide one.
  */
 
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import type { DeletionDoubt } from "../../../shared/ownership/model/deletion.ts";
 import { unrenderedPartCondition } from "../../applyPlan/analysis/public.ts";
-import type { DeletionDoubt, Plan } from "../../applyPlan/types/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import {
   type ApplyUnit,
   getIdentityWithoutHash,

@@ -1,21 +1,21 @@
-/** Prints the rows of `deletionTable.ts` into plans. It decides nothing about an object. */
+/** Prints the rows of `baseRows.ts` into plans. It decides nothing about an object. */
 
+import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { createDeletionFinding } from "../../applyPlan/analysis/public.ts";
 import {
   assemblePlan,
-  createObjectFinding,
   createSourceTexts,
-  describeUnknownDeletion,
   isForOtherCluster,
-  toUnknownDeletion,
+  planRow,
+  planUnknownRows,
   willUnitFail,
-  withFinding,
 } from "../../applyPlan/plan/public.ts";
 import type { Gap, Plan, PlannedObject, PredictedUnit, UnappliedChange } from "../../applyPlan/types/public.ts";
-import { deletionLosesData, describePrunedObjects, removesObject } from "../../checks/rules/public.ts";
+import { deletionLosesData } from "../../checks/rules/public.ts";
 import {
   type ApplyUnit,
   getRepositoryRelativeName,
@@ -27,8 +27,8 @@ import { toWorkingTreePath } from "../../io/files/public.ts";
 import { withNote } from "../ordering/model.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
+import { type BaseRow, createBaseRows, hasAllObjects } from "./baseRows.ts";
 import type { Sides } from "./changedInputs.ts";
-import { createBaseDeletionTable, type DeletionRow, hasAllObjects } from "./deletionTable.ts";
 import { listRemovedRoots } from "./removedRoots.ts";
 import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
 import { createUnknownChartReporter } from "./unknownChartData.ts";
@@ -49,50 +49,27 @@ export interface BaseDeletions {
 /** `isSimulated` is set if the cluster is simulated from the base revision. */
 export function createBaseDeletions(sides: Sides, changes: UnitChanges, isSimulated: boolean): BaseDeletions {
   const { head, revision } = sides;
-  const table = createBaseDeletionTable(sides, changes, isSimulated);
+  const table = createBaseRows(sides, changes, isSimulated);
   const reportUnknownCharts = createUnknownChartReporter(sides, changes, table, isSimulated);
 
-  /** Undefined unless the object is deleted or may be. What goes with a deployer object has a finding only for data. */
-  function planRow(row: DeletionRow, unitLocation: SourceLocation): PlannedObject | undefined {
-    const { key, outcome, deletion, location: { file, range } = unitLocation } = row;
-    if (deletion === undefined || (outcome.kind !== "deleted" && outcome.kind !== "unknown")) return undefined;
-    const planned: PlannedObject = {
-      object: key,
-      action: "delete",
-      timing: { when: "maybe", cause: "race" },
-      removal: {
-        owner: deletion.owner,
-        sparedBy: undefined,
-        successor: undefined,
-        cascades: deletion.cascades === true,
-      },
-      findings: [],
-      file,
-      range,
-    };
-    if (deletion.owner !== undefined && !deletionLosesData(deletion)) return planned;
-    const statement =
-      outcome.kind === "unknown"
-        ? describeUnknownDeletion(deletion, outcome)
-        : describePrunedObjects([{ ...deletion, ...(outcome.condition && { race: outcome.condition }) }], undefined);
-    return withFinding(planned, createObjectFinding(planned, removesObject, statement, head.getRuleConfig(file)));
+  /** What goes with a deployer object has a finding only for data. */
+  function planBaseRow(row: BaseRow, unitLocation: SourceLocation): PlannedObject {
+    const { key: object, location = unitLocation } = row;
+    const { file, range } = location;
+    const site = { range: { start: range.start, end: range.start }, path: fieldPath("kind") };
+    const hasFinding = row.owner === undefined || deletionLosesData(row);
+    const finding = hasFinding ? createDeletionFinding(row, site, head.getRuleConfig(file)) : undefined;
+    return planRow(row, location, finding === undefined ? [] : [{ ...finding, file, object, related: [] }]);
   }
 
-  async function addRows(
-    run: PredictedUnit,
-    rows: readonly DeletionRow[],
-    request: DiffRequest,
-  ): Promise<PredictedUnit> {
+  async function addRows(run: PredictedUnit, rows: readonly BaseRow[], request: DiffRequest): Promise<PredictedUnit> {
     const { unit } = run;
     const versions = head.selections.has(unit.id) ? await changes.records.findVersions(unit) : undefined;
-    const deletions = rows.flatMap((row) => {
-      const planned = row.outcome.kind === "deleted" ? planRow(row, unit.declaredAt) : undefined;
-      return planned && row.version ? withRenderedDiff(planned, row.version, undefined, request) : (planned ?? []);
+    const deletions = rows.filter(isDeleted).map((row) => {
+      const planned = planBaseRow(row, unit.declaredAt);
+      return row.version ? withRenderedDiff(planned, row.version, undefined, request) : planned;
     });
-    const unknownDeletions = rows.flatMap((row) => {
-      const planned = row.deletion && deletionLosesData(row.deletion) ? planRow(row, unit.declaredAt) : undefined;
-      return planned && row.outcome.kind === "unknown" ? toUnknownDeletion(planned, row.outcome) : [];
-    });
+    const unknownDeletions = planUnknownRows(rows, (row) => planBaseRow(row, unit.declaredAt));
     // What the base says of an object replaces the inventory's doubt about it.
     const decidedKeys = indexObjectKeys([
       ...[...deletions, ...unknownDeletions.map(({ planned }) => planned)].map(({ object }) => object),
@@ -117,9 +94,9 @@ export function createBaseDeletions(sides: Sides, changes: UnitChanges, isSimula
     id: string,
     { name, tool }: ApplyUnit,
     location: SourceLocation,
-    rows: readonly DeletionRow[],
+    rows: readonly BaseRow[],
   ): PredictedUnit | undefined {
-    const objects = rows.flatMap((row) => planRow(row, location) ?? []);
+    const objects = rows.filter(isDeleted).map((row) => planBaseRow(row, location));
     if (objects.length === 0) return undefined;
     const unit: ApplyUnit = { id, name, tool, source: { kind: "files", files: [location.file] }, declaredAt: location };
     const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]), objects);
@@ -145,12 +122,17 @@ export function createBaseDeletions(sides: Sides, changes: UnitChanges, isSimula
   };
 }
 
+function isDeleted({ outcome }: BaseRow): boolean {
+  return outcome.kind === "deleted";
+}
+
 /** Names the rendered objects that stay in the cluster, and gives a gap to those without data that may not. */
-function addHarmlessRows(run: PredictedUnit, allRows: readonly DeletionRow[], sides: Sides): PredictedUnit {
+function addHarmlessRows(run: PredictedUnit, allRows: readonly BaseRow[], sides: Sides): PredictedUnit {
   const { unit } = run;
   const rows = allRows.filter(({ version }) => version !== undefined);
-  const gaps = rows.flatMap(({ key, outcome, deletion }): Gap | readonly never[] => {
-    if (outcome.kind !== "unknown" || (deletion && deletionLosesData(deletion))) return [];
+  const gaps = rows.flatMap((row): Gap | readonly never[] => {
+    const { key, outcome } = row;
+    if (outcome.kind !== "unknown" || deletionLosesData(row)) return [];
     const hasGap = run.gaps.some(({ reason }) => reason === outcome.gap.reason);
     return hasGap || (nameContainsPlaceholder(key.name) && run.gaps.length > 0)
       ? []
@@ -163,15 +145,11 @@ function addHarmlessRows(run: PredictedUnit, allRows: readonly DeletionRow[], si
   return names.length === 0 ? plan : withNote({ ...plan, comparisonNotes: [note] }, note);
 }
 
-function listKeptObjects(
-  { unit }: Plan,
-  rows: readonly DeletionRow[],
-  { revision }: Sides,
-): readonly UnappliedChange[] {
-  const getFile = ({ version }: DeletionRow): string | undefined =>
+function listKeptObjects({ unit }: Plan, rows: readonly BaseRow[], { revision }: Sides): readonly UnappliedChange[] {
+  const getFile = ({ version }: BaseRow): string | undefined =>
     version?.file && toWorkingTreePath(revision, version.file);
   /** A unit of plain manifests has no name of its own, so its note names the file that had the objects. */
-  function getSubject(row: DeletionRow): string {
+  function getSubject(row: BaseRow): string {
     const file = unit.source.kind === "files" ? getFile(row) : undefined;
     return file === undefined ? unit.name : getRepositoryRelativeName(file, [revision.root]);
   }

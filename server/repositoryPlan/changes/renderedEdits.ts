@@ -1,7 +1,7 @@
 /**
  * Holds the objects that a plan sends against the renderings of base and head. Invariants: an object whose rendering
  * differs is never silently unchanged, and one whose rendering is equal changes only for a named cause. The objects that
- * only the base has are in `deletionTable.ts`.
+ * only the base has are in `baseRows.ts`.
  */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";

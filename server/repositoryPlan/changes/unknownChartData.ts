@@ -9,8 +9,8 @@ import { getStoredKey, isForOtherCluster, listFindings, losesData } from "../../
 import type { PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { followCascade, isDeletedWith } from "./baseCascade.ts";
+import type { BaseRows } from "./baseRows.ts";
 import type { Sides } from "./changedInputs.ts";
-import type { BaseDeletionTable } from "./deletionTable.ts";
 import { readUnitContent } from "./deployedObjects.ts";
 import { isInventoryInUse } from "./unitUse.ts";
 import {
@@ -25,7 +25,7 @@ import {
 export function createUnknownChartReporter(
   sides: Sides,
   changes: UnitChanges,
-  { judge, listFormerChildren }: BaseDeletionTable,
+  { judge, listFormerChildren }: BaseRows,
   isSimulated: boolean,
 ): (run: PredictedUnit) => Promise<PredictedUnit> {
   const { head, base } = sides;

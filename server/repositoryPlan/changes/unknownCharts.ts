@@ -4,15 +4,17 @@
  */
 
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import {
   listStorageValues,
   listSwitchedOffStorage,
   type StorageValue,
 } from "../../../shared/ownership/consequences/data/chartStorage.ts";
-import { composeAdvice, type FindingStatement, rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import { createPossibleLoss } from "../../../shared/ownership/model/deletion.ts";
+import { composeAdvice, rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { capitalize, formatList, lowerFirst } from "../../../shared/util/text.ts";
-import { createUnitFinding } from "../../applyPlan/builds/public.ts";
+import { createDeletionFinding } from "../../applyPlan/analysis/public.ts";
 import { losesData } from "../../applyPlan/plan/public.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../../applyPlan/types/public.ts";
 import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
@@ -133,16 +135,16 @@ export async function findDroppedStorage(
     const cause = successor
       ? `its values switch off the storage in ${formatPaths(lost)}`
       : `${describeDeparture(former, before, releases)}. ${capitalize(describeStorage({ ...former, storage: lost }))}`;
-    const statement: FindingStatement = {
-      verdict: "mayLoseData",
-      dataLoss: true,
-      detail: `delete the PVCs of release ${former.name}: ${cause}, and ${problem.message}`,
+    const row = createPossibleLoss(readObjectKey(unknownClaim), {
+      subject: `the PVCs of release ${former.name}`,
+      cause: `${cause}, and ${problem.message}`,
       advice: `Back up the data first${problem.nextStep ? `. To see what is deleted: ${lowerFirst(formatNextStep(problem.nextStep))}` : ""}`,
-    };
-    const draft = { ...statement, rule: removesObject, ...unit.declaredAt };
-    const { file } = unit.declaredAt;
-    const finding = createUnitFinding(draft, head.getRuleConfig(file), head.inputTexts.get(file));
-    if (finding !== undefined) findings.push({ ...finding, ...(successor && { causeKeys: lost[0]?.keys }) });
+    });
+    const { file, range } = unit.declaredAt;
+    const settings = { ...head.getRuleConfig(file), text: head.inputTexts.get(file) };
+    const finding = createDeletionFinding(row, { range, path: [] }, settings);
+    if (finding !== undefined)
+      findings.push({ ...finding, file, related: [], ...(successor && { causeKeys: lost[0]?.keys }) });
   }
   return findings;
 }

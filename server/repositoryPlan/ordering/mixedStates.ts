@@ -6,11 +6,11 @@
  */
 
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { createPossibleLoss } from "../../../shared/ownership/model/deletion.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { createUnitFinding } from "../../applyPlan/builds/public.ts";
-import { isDeferred, runUnit, withFinding } from "../../applyPlan/plan/public.ts";
+import { createDeletionFinding } from "../../applyPlan/analysis/public.ts";
+import { getStoredKey, isDeferred, runUnit, withFinding } from "../../applyPlan/plan/public.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
-import { removesObject } from "../../checks/rules/public.ts";
 import {
   type ControllerObject,
   findInputHandling,
@@ -205,13 +205,12 @@ function addLosses(
 ): PredictedUnit {
   if (losses.size === 0) return run;
   const { declaredAt, name: unitName } = run.unit;
-  function markLost(planned: PlannedObject, { object }: PlannedObject): PlannedObject {
-    const detail = `delete ${formatObjectKey(object)}: ${reason}`;
-    const finding = createUnitFinding(
-      { rule: removesObject, ...declaredAt, unitName, verdict: "mayLoseData", dataLoss: true, detail, advice },
-      getSettings(declaredAt.file),
-    );
-    const warned = withFinding(planned, finding && { ...finding, object });
+  const { file, range } = declaredAt;
+  function markLost(planned: PlannedObject, loss: PlannedObject): PlannedObject {
+    const { object } = loss;
+    const row = createPossibleLoss(getStoredKey(loss), { subject: formatObjectKey(object), cause: reason, advice });
+    const finding = createDeletionFinding(row, { range, path: [], unitName }, getSettings(file));
+    const warned = withFinding(planned, finding && { ...finding, file, object, related: [] });
     if (planned.action === "fail" || planned.action === "notChecked") return warned;
     return {
       ...warned,

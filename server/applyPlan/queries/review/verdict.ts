@@ -4,6 +4,7 @@
  * deployer's run. `Obstacles` only explain the other outcomes, and never lead to that verdict.
  */
 
+import { mayBeDeleted } from "../../../../shared/ownership/model/deletion.ts";
 import type { Finding, FindingVerdict } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findConflict } from "../../../../shared/ownership/prediction/contestedFields.ts";
@@ -111,7 +112,7 @@ function listDestructiveEffects(effects: readonly ObjectEffects[]): readonly str
 /** Lists the deletions that lose data, including a renamed object's, which the plan reports on its successor. */
 function listLostObjects({ context, file }: FixScope): readonly string[] {
   const removals = context.sources.pruning.getRemovals(file)?.objects ?? [];
-  const losses = removals.filter((removal) => removal.notPrunedReason === undefined && deletionLosesData(removal));
+  const losses = removals.filter((removal) => mayBeDeleted(removal) && deletionLosesData(removal));
   return losses.map(({ key }) => `it deletes ${formatObjectKey(key)}`);
 }
 

@@ -2,9 +2,15 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import { isDataLoss, judgeDeletion } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import type { PrunedObject } from "../../../../shared/ownership/model/applyPolicy.ts";
 import type { DataImpact } from "../../../../shared/ownership/model/data.ts";
+import {
+  type DeletionDoubt,
+  type DeletionRow,
+  mayBeDeleted,
+  toDeletionRow,
+} from "../../../../shared/ownership/model/deletion.ts";
 import type { AdvisedCommand, Finding, FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import { describeScopeFlag, formatNextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { decodeLiveObject, type LiveSource } from "../../../../shared/ownership/model/snapshot.ts";
 import { buildKeepCommand } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
@@ -16,7 +22,7 @@ import {
   withFilledSecretKeys,
 } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
-import { describeK3sStorageLoss } from "./k3sStorage.ts";
+import { findK3sStorageRow, locateK3sValues } from "./k3sStorage.ts";
 
 /**
  * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with
@@ -67,11 +73,12 @@ export const removesObject: Rule = {
   severity: "warning",
   check(snapshot, prediction, report) {
     const { replaces = [], live, object } = snapshot;
-    const storageLoss = describeK3sStorageLoss(snapshot, prediction);
-    if (storageLoss !== undefined) report(storageLoss);
+    const storageRow = findK3sStorageRow(snapshot, prediction);
+    if (storageRow !== undefined) report({ ...describeDeletions([storageRow]), path: locateK3sValues(object.value) });
     if (replaces.length === 0) return;
-    const finding = describePrunedObjects(replaces, "source" in live ? live.source : undefined);
-    const [abandonedClaims] = replaces.flatMap(
+    const rows = replaces.map((replaced) => toDeletionRow(replaced));
+    const finding = describeDeletions(rows, "source" in live ? live.source : undefined);
+    const [abandonedClaims] = rows.flatMap(
       (replaced) => findAbandonedClaims(replaced.live, object.value) ?? findAbandonedVolumes(replaced) ?? [],
     );
     if (abandonedClaims === undefined || finding.verdict === "keeps") return report(finding);
@@ -82,7 +89,7 @@ export const removesObject: Rule = {
   },
 };
 
-function findAbandonedVolumes(replaced: PrunedObject): AbandonedClaims | undefined {
+function findAbandonedVolumes(replaced: DeletionRow): AbandonedClaims | undefined {
   const impact = getDataImpact(replaced);
   if (impact.kind !== "retained" || !impact.isInVolumes) return undefined;
   return {
@@ -92,65 +99,79 @@ function findAbandonedVolumes(replaced: PrunedObject): AbandonedClaims | undefin
 }
 
 /**
- * Builds the finding for objects that are no longer in the files. If the deployer deletes any of them, the finding
- * names only the deleted objects. `source` is the cluster that the advised command targets.
+ * Words the finding for rows of the table of deletions. If any object may be deleted, the finding names only those that
+ * may. `source` is the cluster that the advised command targets.
  */
-export function describePrunedObjects(
-  objects: readonly PrunedObject[],
-  source: LiveSource | undefined,
+export function describeDeletions(
+  rows: readonly DeletionRow[],
+  source?: LiveSource,
 ): FindingStatement & Pick<Finding, "path" | "severity"> {
   const path = fieldPath("metadata", "name");
-  const deletedObjects = objects.filter(({ notPrunedReason }) => notPrunedReason === undefined).sort(compareByDataLoss);
-  const [firstDeletedObject] = deletedObjects;
-  if (firstDeletedObject === undefined) {
-    const { notPrunedReason: reason, origin, leftover } = objects[0] ?? {};
-    const keptNames = objects
-      .filter((object) => object.notPrunedReason === reason && object.origin === origin)
-      .map(formatObjectName);
-    return {
-      path,
-      severity: leftover?.severity ?? "information",
-      verdict: "keeps",
-      detail: `delete ${formatList(keptNames)}, ${origin ?? "no longer in the files"}: ${reason}${leftover ? `. ${leftover.consequence}` : ""}`,
-      advice: leftover?.advice,
-    };
-  }
-  const deletedNames = deletedObjects.map(describeDeletedObject);
-  const { unit, cause: otherCause } = deletedObjects.find((object) => object.cause === undefined) ?? firstDeletedObject;
-  const cause = otherCause ?? `${pluralize(deletedNames.length, "it is", "they are")} no longer part of ${unit}`;
-  const deletion = `delete ${formatList(deletedNames)}: ${cause}`;
-  const lostObjects = deletionLosesData(firstDeletedObject) ? deletedObjects.filter(deletionLosesData) : deletedObjects;
+  const deletedRows = rows.filter(mayBeDeleted).sort(compareByDataLoss);
+  const [first] = deletedRows;
+  if (first === undefined) return { path, ...describeKeptObjects(rows) };
+  const { outcome } = first;
+  const names = formatList(deletedRows.map(describeDeletedObject));
+  const deletion = `delete ${names}: ${explainDeletion(deletedRows.find(({ cause }) => !cause) ?? first, deletedRows.length)}`;
+  const condition = "condition" in outcome ? outcome.condition : undefined;
+  // The claims of an unknown chart have no names.
+  const lostObjects = (deletionLosesData(first) ? deletedRows.filter(deletionLosesData) : deletedRows)
+    .filter(({ key }) => key.name !== "")
+    .map(({ live }) => readObjectKey(live));
+  const hasCommand = source !== undefined && deletedRows.length === 1 && outcome.kind === "deleted";
   return {
     path,
     severity: "warning",
-    lostObjects: lostObjects.map(({ live }) => readObjectKey(live)),
-    ...chooseVerdict(firstDeletedObject),
-    detail: firstDeletedObject.race === undefined ? deletion : `${deletion}. ${firstDeletedObject.race}`,
-    advice: adviseOnKeepingObject(firstDeletedObject),
-    command:
-      source !== undefined && deletedObjects.length === 1
-        ? planKeepingPrunedObject(firstDeletedObject, source)
-        : undefined,
+    ...(lostObjects.length > 0 && { lostObjects }),
+    ...chooseVerdict(first),
+    detail: condition === undefined ? deletion : `${deletion}. ${condition}`,
+    advice: outcome.kind === "unknown" ? adviseOnDoubt(outcome) : adviseOnKeepingObject(first),
+    command: hasCommand ? planKeepingPrunedObject(first, source) : undefined,
   };
 }
 
-function describeDeletedObject(object: PrunedObject): string {
-  const impact = getDataImpact(object);
-  // If the deletion is certain and only the data loss is in doubt, say "the data of" the object, so that the "may" in
-  // the message refers to the data. If `race` is set, the deletion itself is in doubt, as when it depends on a race
-  // between the new files and the old spec.
-  if (impact.kind === "atRisk" && object.race === undefined)
-    return `the data of ${formatObjectName(object)} (${impact.reason})`;
-  return `${formatObjectName(object)}${describeDataImpact(impact) ?? (object.cascades ? " with what it deployed" : "")}`;
+function describeKeptObjects(rows: readonly DeletionRow[]): FindingStatement & Pick<Finding, "severity"> {
+  const keptRows = rows.flatMap((row) => (row.outcome.kind === "kept" ? { ...row, reason: row.outcome.reason } : []));
+  const { reason, origin, leftover } = keptRows[0] ?? {};
+  const names = keptRows.filter((row) => row.reason === reason && row.origin === origin).map(formatObjectName);
+  return {
+    severity: leftover?.severity ?? "information",
+    verdict: "keeps",
+    detail: `delete ${formatList(names)}, ${origin ?? "no longer in the files"}: ${reason}${leftover ? `. ${leftover.consequence}` : ""}`,
+    advice: leftover?.advice,
+  };
 }
 
-function chooseVerdict(object: PrunedObject): Pick<FindingStatement, "verdict" | "dataLoss"> {
-  if (!deletionLosesData(object)) return { verdict: object.race === undefined ? "changes" : "possiblyChanges" };
-  const isCertain = object.race === undefined && getDataImpact(object).kind === "lost";
+function explainDeletion({ cause, unit = "the apply", outcome }: DeletionRow, count: number): string {
+  if (cause !== undefined) return cause;
+  return outcome.kind === "unknown"
+    ? `what was rendered of ${unit} lacks it`
+    : `${pluralize(count, "it is", "they are")} no longer part of ${unit}`;
+}
+
+function describeDeletedObject(row: DeletionRow): string {
+  if (row.subject !== undefined) return row.subject;
+  const impact = getDataImpact(row);
+  // If the deletion is certain and only the data loss is in doubt, say "the data of" the object, so that the "may" in
+  // the message refers to the data.
+  if (impact.kind === "atRisk" && isCertainDeletion(row))
+    return `the data of ${formatObjectName(row)} (${impact.reason})`;
+  return `${formatObjectName(row)}${describeDataImpact(impact) ?? (row.cascades ? " with what it deployed" : "")}`;
+}
+
+function isCertainDeletion({ outcome }: DeletionRow): boolean {
+  return outcome.kind === "deleted" && outcome.isCertain;
+}
+
+function chooseVerdict(row: DeletionRow): Pick<FindingStatement, "verdict" | "dataLoss"> {
+  if (!deletionLosesData(row)) return { verdict: isCertainDeletion(row) ? "changes" : "possiblyChanges" };
+  const isCertain = isCertainDeletion(row) && getDataImpact(row).kind === "lost";
   return isCertain ? { verdict: "losesData" } : { verdict: "mayLoseData", dataLoss: true };
 }
 
-function getDataImpact({ dataImpact, live }: PrunedObject): DataImpact {
+type JudgedObject = Pick<DeletionRow, "live" | "dataImpact">;
+
+function getDataImpact({ dataImpact, live }: JudgedObject): DataImpact {
   return withFilledSecretKeys(dataImpact ?? judgeDeletion(live), live);
 }
 
@@ -158,42 +179,42 @@ function getDataImpact({ dataImpact, live }: PrunedObject): DataImpact {
  * The hover text for a removed object, which no longer has a manifest. It has no advice, since the finding's message is
  * shown above it.
  */
-export function explainPrunedObject({ notPrunedReason, tool }: PrunedObject): string {
-  return notPrunedReason === undefined
-    ? `${tool} deletes it once it applies these files`
-    : `It stays in the cluster, and ${tool} no longer updates it`;
+export function explainPrunedObject(row: DeletionRow): string {
+  return mayBeDeleted(row)
+    ? `${row.tool} deletes it once it applies these files`
+    : `It stays in the cluster, and ${row.tool} no longer updates it`;
 }
 
 /** A comparator that puts objects whose deletion loses data first, and of those the certain losses. */
-export function compareByDataLoss(a: PrunedObject, b: PrunedObject): number {
-  const rank = (object: PrunedObject): number =>
+export function compareByDataLoss(a: JudgedObject, b: JudgedObject): number {
+  const rank = (object: JudgedObject): number =>
     Number(deletionLosesData(object)) + Number(getDataImpact(object).kind === "lost");
   return rank(b) - rank(a);
 }
 
-export function deletionLosesData(object: PrunedObject): boolean {
+export function deletionLosesData(object: JudgedObject): boolean {
   return isDataLoss(getDataImpact(object));
 }
 
-function adviseOnKeepingObject({
-  tool,
-  keepAnnotation,
-  keepsManualAnnotation,
-  preventPruneAdvice,
-}: PrunedObject): string {
-  if (preventPruneAdvice !== undefined) return preventPruneAdvice;
+function adviseOnDoubt({ gap: { cause, nextStep } }: DeletionDoubt): string {
+  return [...(nextStep ? [formatNextStep(nextStep)] : []), `If it stays, pass ${describeScopeFlag(cause)}`].join(". ");
+}
+
+function adviseOnKeepingObject(row: DeletionRow): string | undefined {
+  const { tool, keepAnnotation, keepsManualAnnotation, preventPruneAdvice } = row;
+  if (preventPruneAdvice !== undefined || keepAnnotation === undefined) return preventPruneAdvice;
   return keepsManualAnnotation
     ? `To keep it, first annotate the live object with "${keepAnnotation}". The upgrade then leaves it behind, outside the release`
     : `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it. ${tool} then no longer updates it`;
 }
 
-function planKeepingPrunedObject(object: PrunedObject, source: LiveSource): AdvisedCommand | undefined {
-  const { live, keepAnnotation, keepsManualAnnotation, isKeptIfAnnotated = false } = object;
-  if (!keepsManualAnnotation) return undefined;
+function planKeepingPrunedObject(row: DeletionRow, source: LiveSource): AdvisedCommand | undefined {
+  const { live, keepAnnotation, keepsManualAnnotation, isKeptIfAnnotated = false } = row;
+  if (!keepsManualAnnotation || keepAnnotation === undefined) return undefined;
   const target = { source, live: decodeLiveObject(live), namespace: stringAt(live, "metadata", "namespace") };
   return buildKeepCommand(target, keepAnnotation.replace(": ", "="), "annotate the live object", isKeptIfAnnotated);
 }
 
-function formatObjectName({ live }: PrunedObject): string {
+function formatObjectName({ live }: DeletionRow): string {
   return formatObjectKey(readObjectKey(live));
 }

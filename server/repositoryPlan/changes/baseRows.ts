@@ -6,13 +6,19 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
-import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { DataImpact } from "../../../shared/ownership/model/data.ts";
+import {
+  type DeletionDoubt,
+  type DeletionOutcome,
+  type DeletionRow,
+  deleteUnless,
+  toDeletionRow,
+} from "../../../shared/ownership/model/deletion.ts";
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { unrenderedPartCondition } from "../../applyPlan/analysis/public.ts";
 import { getStoredKey, listFindings } from "../../applyPlan/plan/public.ts";
-import type { DeletionOutcome, Plan, PlannedObject } from "../../applyPlan/types/public.ts";
+import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import { deletionLosesData, findAbandonedClaims } from "../../checks/rules/public.ts";
 import {
   type ApplyUnit,
@@ -36,9 +42,8 @@ import { prunesItself } from "./removedRoots.ts";
 import { createTakeoverTest } from "./takeovers.ts";
 import { isInventoryInUse } from "./unitUse.ts";
 
-export interface DeletionRow {
-  readonly key: ObjectKey;
-  readonly outcome: DeletionOutcome;
+/** A row with what only the base knows of its object. */
+export interface BaseRow extends DeletionRow {
   /**
    * What keeps a kept object. `prediction`: the plan says why. `unpruned`: its tool never deletes. `inventory`: that of
    * the cluster has nothing to prune.
@@ -46,19 +51,17 @@ export interface DeletionRow {
   readonly keptBy?: "prediction" | "unpruned" | "hook" | "crds" | "policy" | "inventory";
   /** The base's rendering of the object, if it has one. */
   readonly version?: ObjectVersion | undefined;
-  /** What the deletion does, if the object is deleted or may be. `owner` is the deployer object that it goes with. */
-  readonly deletion?: PrunedObject & { readonly owner?: ObjectKey };
   /** Where the deletion is reported, if not at the unit. */
   readonly location?: SourceLocation;
 }
 
-export interface BaseDeletionTable {
+export interface BaseRows {
   /** `runs` are the predictions of all units in the same commit. */
-  listRows(run: Plan, runs: readonly Plan[]): Promise<readonly DeletionRow[]>;
+  listRows(run: Plan, runs: readonly Plan[]): Promise<readonly BaseRow[]>;
   /** The losses of a unit that deploys to another cluster, for which only the base can stand in. */
-  listRowsOfOtherCluster(run: Plan): Promise<readonly DeletionRow[]>;
+  listRowsOfOtherCluster(run: Plan): Promise<readonly BaseRow[]>;
   /** The losses of a unit whose deployer object is removed, and was applied by hand. */
-  listRowsOfRemovedRoot(root: ApplyUnit): Promise<readonly DeletionRow[]>;
+  listRowsOfRemovedRoot(root: ApplyUnit): Promise<readonly BaseRow[]>;
   /** The base's units that a plan's unit deploys or generates. */
   listFormerChildren(unit: ApplyUnit): Promise<readonly ApplyUnit[]>;
   judge(object: Value, paths: readonly (string | undefined)[]): DataImpact;
@@ -83,10 +86,10 @@ const otherClusterCondition = "It is in another cluster, which was not read";
 const readGapCauses: readonly GapCause[] = ["not-permitted", "unreachable", "unlisted-kinds", "no-schema", "stale"];
 
 /** `isSimulated` is set if the cluster is simulated from the base revision. */
-export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSimulated: boolean): BaseDeletionTable {
+export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: boolean): BaseRows {
   const { head, base, revision } = sides;
   const isTakenOver = createTakeoverTest(sides, changes);
-  const judge: BaseDeletionTable["judge"] = (object, paths) => judgeDataInChange(sides, object, paths);
+  const judge: BaseRows["judge"] = (object, paths) => judgeDataInChange(sides, object, paths);
   const listCascade = async (units: readonly ApplyUnit[]): Promise<readonly CascadedObject[]> =>
     units.length === 0 ? [] : (await followCascade(base, units, judge)).objects;
 
@@ -106,7 +109,7 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
   async function listOwnRows(
     run: Plan,
     evidence: Pick<Comparison, "isBaseInventory" | "isPredicted">,
-  ): Promise<readonly DeletionRow[]> {
+  ): Promise<readonly BaseRow[]> {
     const { unit } = run;
     const former = changes.affectedIds.has(unit.id) ? changes.findFormerUnit(unit) : undefined;
     if (former === undefined || !getToolProfile(former).keepsInventory) return [];
@@ -121,12 +124,12 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
     const keptKeys = indexObjectKeys(
       run.objects.flatMap(({ object, removal, action }) => (removal && action === "unchanged" ? object : [])),
     );
-    const rows: DeletionRow[] = [];
+    const rows: BaseRow[] = [];
     for (const departure of listInventoryDepartures(sides, run, before, after)) {
       const { key, origin, hiddenIdentity } = departure;
       // A masked key stands for any name, so what the plans say of it may be about another object.
       const isKeyKnown = hiddenIdentity === undefined;
-      const row = { key, version: origin === "rendered" ? departure : undefined };
+      const row = { key, live: departure.value, version: origin === "rendered" ? departure : undefined };
       if (isKeyKnown && keptKeys.has(key)) rows.push({ ...row, ...keep("prediction", "it is not pruned") });
       else if (isKeyKnown && evidence.isPredicted(key)) continue;
       else if (isKeyKnown && (await isTakenOver(key, before.unit))) rows.push({ ...row, outcome: { kind: "moved" } });
@@ -137,11 +140,11 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
 
   /** Returns the row of an object that no plan and no other unit has, and those of the data that goes with it. */
   async function decide(
-    row: Pick<DeletionRow, "key" | "version">,
+    row: Pick<BaseRow, "key" | "live" | "version">,
     departure: Departure,
     { before, after, versions, isBaseInventory, isPredicted }: Comparison,
     newObjects: readonly DeployedObject[],
-  ): Promise<readonly DeletionRow[]> {
+  ): Promise<readonly BaseRow[]> {
     const { key, value, file, doubt } = departure;
     if (!isBaseInventory) return [{ ...row, ...keep("inventory", "no deletion is predicted") }];
     const { source, deployer } = after.unit;
@@ -153,7 +156,7 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
 
     const ownImpact = judge(value, [before.unit.declaredAt.file, file]);
     const dataImpact = leavesClaimsBehind(departure, ownImpact, newObjects) ? emptyClaimsImpact : ownImpact;
-    const deletion = { ...pruned, dataImpact };
+    const deletion = { ...toDeletionRow(pruned), dataImpact };
     // Deleting a deployer object deletes its objects at once, even those that another unit is about to take over.
     const losses = (await listCascade(before.children.filter((child) => isDeletedWith(child, key)))).filter(
       (cascaded) => deletionLosesData(cascaded) && !isPredicted(cascaded.key),
@@ -164,12 +167,12 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
     if (!isAtStake && !isSimulated && !isBesideGap && versions !== undefined)
       return [{ ...row, ...keep("inventory", "no deletion is predicted") }];
     const outcome = doubt === undefined && isShown ? deleteUnless(explainCondition(departure, after)) : unknown;
-    return [{ ...row, outcome, deletion }, ...losses.map((loss) => toLossRow(loss, outcome))];
+    return [{ ...deletion, ...row, outcome }, ...losses.map((loss) => toLossRow(loss, outcome))];
   }
 
   /** Gives a row to what goes with the deployer objects that the run deletes, where no inventory has listed it. */
-  async function listCascadeRows(run: Plan): Promise<readonly DeletionRow[]> {
-    const rows: DeletionRow[] = [];
+  async function listCascadeRows(run: Plan): Promise<readonly BaseRow[]> {
+    const rows: BaseRow[] = [];
     for (const { object, file, range } of run.objects.filter(isCascadingDeletion)) {
       const children = (await listFormerChildren(run.unit)).filter((child) => isDeletedWith(child, object));
       for (const cascaded of await listCascade(children)) {
@@ -185,9 +188,9 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
   }
 
   /** Gives a row to the data of the units that a generator with unknown inputs may no longer generate. */
-  async function listUngeneratedRows(run: Plan): Promise<readonly DeletionRow[]> {
+  async function listUngeneratedRows(run: Plan): Promise<readonly BaseRow[]> {
     if (!run.gaps.some(({ cause }) => cause === "unknown-input")) return [];
-    const rows: DeletionRow[] = [];
+    const rows: BaseRow[] = [];
     for (const child of await listFormerChildren(run.unit)) {
       const isPredicted = run.objects.some(({ object, removal }) => removal && isDeletedWith(child, object));
       if (isPredicted || !changes.droppedIds.has(child.id) || !isDeletedIfUngenerated(child)) continue;
@@ -197,8 +200,8 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
   }
 
   /** Gives a row to the data that goes with a unit's deployer object. */
-  async function listLossRows(unit: ApplyUnit, condition: string, mayMove = true): Promise<readonly DeletionRow[]> {
-    const rows: DeletionRow[] = [];
+  async function listLossRows(unit: ApplyUnit, condition: string, mayMove = true): Promise<readonly BaseRow[]> {
+    const rows: BaseRow[] = [];
     for (const loss of (await listCascade([unit])).filter(deletionLosesData)) {
       const isMoved = mayMove && (await isTakenOver(loss.key, loss.deployedBy));
       rows.push(toLossRow(loss, isMoved ? { kind: "moved" } : deleteUnless(condition)));
@@ -206,7 +209,7 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
     return rows;
   }
 
-  async function listUntrackedRows(run: Plan, isPredicted: Comparison["isPredicted"]): Promise<readonly DeletionRow[]> {
+  async function listUntrackedRows(run: Plan, isPredicted: Comparison["isPredicted"]): Promise<readonly BaseRow[]> {
     const versions = await changes.records.findVersions(run.unit);
     const { keepsInventory } = getToolProfile(run.unit);
     const departures = versions === undefined ? [] : listUntrackedDepartures(sides, run, versions, keepsInventory);
@@ -214,7 +217,7 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
       .filter(({ key }) => !isPredicted(key))
       .map((version) => {
         const keptBy = !keepsInventory ? "unpruned" : version.extra === "crd" ? "crds" : "hook";
-        return { key: version.key, version, ...keep(keptBy, "no inventory has it") };
+        return { key: version.key, live: version.value, version, ...keep(keptBy, "no inventory has it") };
       });
   }
 
@@ -255,20 +258,16 @@ export function createBaseDeletionTable(sides: Sides, changes: UnitChanges, isSi
   };
 }
 
-function keep(keptBy: NonNullable<DeletionRow["keptBy"]>, reason: string): Pick<DeletionRow, "outcome" | "keptBy"> {
+function keep(keptBy: NonNullable<BaseRow["keptBy"]>, reason: string): Pick<BaseRow, "outcome" | "keptBy"> {
   return { keptBy, outcome: { kind: "kept", reason } };
 }
 
-function deleteUnless(condition: string): DeletionOutcome {
-  return { kind: "deleted", condition };
-}
-
-function toLossRow(cascaded: CascadedObject, outcome: DeletionOutcome): DeletionRow {
-  return { key: cascaded.key, outcome, deletion: cascaded };
+function toLossRow(cascaded: CascadedObject, outcome: DeletionOutcome): BaseRow {
+  return { ...toDeletionRow(cascaded), key: cascaded.key, owner: cascaded.owner, outcome };
 }
 
 /** The first row of an object wins. Objects with masked names share one. */
-function uniqueRows(rows: readonly DeletionRow[]): readonly DeletionRow[] {
+function uniqueRows(rows: readonly BaseRow[]): readonly BaseRow[] {
   const seenIds = new Set<string>();
   return rows.filter(({ key }) => !seenIds.has(getObjectId(key)) && seenIds.add(getObjectId(key)));
 }
@@ -280,7 +279,7 @@ export function hasAllObjects({ missingCauses, lacksHiddenObject, differences }:
   );
 }
 
-function doubtUnpredicted(key: ObjectKey): Omit<Extract<DeletionOutcome, { kind: "unknown" }>, "kind"> {
+function doubtUnpredicted(key: ObjectKey): DeletionDoubt {
   const gap = {
     cause: "unknown-input",
     kinds: [key.kind],
