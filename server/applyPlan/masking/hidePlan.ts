@@ -26,7 +26,7 @@ import {
 } from "./quotes.ts";
 import { decideUnitMasking, joinSecrets } from "./unitSecrets.ts";
 
-export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan> {
+export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan & { readonly masking: Masking }> {
   const masking = decideForUnit(plan.objects, options);
   const fieldTexts: FieldTexts[] = [];
   const chosenTexts: FieldTexts[] = [];

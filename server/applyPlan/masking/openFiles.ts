@@ -18,7 +18,7 @@ import {
   type ObjectQuotes,
   redactSentences,
 } from "./quotes.ts";
-import { decideObjectMasking, noSecrets } from "./unitSecrets.ts";
+import { decideObjectMasking } from "./unitSecrets.ts";
 
 export interface SnapshotHider {
   readonly masking: Masking;
@@ -29,14 +29,13 @@ export interface SnapshotHider {
 
 const collectSecretsOfSnapshot = memoize((snapshot: Snapshot) => collectObjectSecrets(snapshot, true));
 
-export function createSnapshotHider(
-  snapshot: Snapshot,
-  unit: UnitSecrets = noSecrets,
-  options?: MaskingOptions,
-): SnapshotHider {
-  const secrets = collectSecretsOfSnapshot(snapshot);
-  const masking = decideObjectMasking(secrets, unit, options);
-  const quotes = createObjectQuotes(masking, { secrets });
+export function createSnapshotHider(snapshot: Snapshot, unit: UnitSecrets, options?: MaskingOptions): SnapshotHider {
+  return createHiderFromMasking(snapshot, decideObjectMasking(collectSecretsOfSnapshot(snapshot), unit, options));
+}
+
+/** For a snapshot of a plan, which has decided for its whole unit already. */
+export function createHiderFromMasking(snapshot: Snapshot, masking: Masking): SnapshotHider {
+  const quotes = createObjectQuotes(masking, { secrets: collectSecretsOfSnapshot(snapshot) });
   return {
     masking,
     quotes,

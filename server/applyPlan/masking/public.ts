@@ -10,7 +10,7 @@ export { hideDiff } from "./findings.ts";
 export type { Hidden } from "./hidden.ts";
 export { hidePlan } from "./hidePlan.ts";
 export { createLiveObjectHider, hideLiveObjects } from "./liveObjects.ts";
-export { createSnapshotHider, decideSnapshotMasking } from "./openFiles.ts";
+export { createHiderFromMasking, createSnapshotHider, decideSnapshotMasking } from "./openFiles.ts";
 export { createPredictionHider, hideWrite } from "./predictions.ts";
 export { hideReview } from "./review.ts";
 export { noSecrets } from "./unitSecrets.ts";

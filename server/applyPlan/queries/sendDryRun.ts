@@ -3,6 +3,7 @@
 import type { DryRunRequest } from "../../../shared/apply/dryRunOutcome.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import type { UnitSecrets } from "../../../shared/masking/hiddenValues.ts";
 import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { maskEchoedSecrets } from "../../../shared/masking/requests.ts";
 import { containsMaskToken } from "../../../shared/masking/tokens.ts";
@@ -37,6 +38,7 @@ export function prepareDryRun(
   client: Pick<Cluster, "describe" | "dryRun">,
   { file: { target }, summary }: LocatedObject,
   snapshot: Snapshot,
+  secrets: UnitSecrets,
 ): PreparedDryRun {
   const maskedRequest = buildDryRunRequest(snapshot);
   if ("problem" in maskedRequest) return maskedRequest;
@@ -61,7 +63,7 @@ export function prepareDryRun(
           report: createFailedDryRunReport(response.message, response.state !== "denied" && response.state !== "off"),
         };
       const outcome = maskEchoedSecrets(response.outcome, unmasked.object.value, hashWithProcessKey);
-      return judgeOutcome(withoutServerAnswer(snapshot), maskedRequest, outcome);
+      return judgeOutcome(withoutServerAnswer(snapshot), maskedRequest, outcome, secrets);
     },
   };
 }
@@ -75,7 +77,12 @@ function unmaskManifest(snapshot: Snapshot): Snapshot {
   return isSame ? { ...snapshot, object: written } : snapshot;
 }
 
-function judgeOutcome(snapshot: Snapshot, request: DryRunRequest, answer: DryRunFacts["outcome"]): DryRunResult {
+function judgeOutcome(
+  snapshot: Snapshot,
+  request: DryRunRequest,
+  answer: DryRunFacts["outcome"],
+  secrets: UnitSecrets,
+): DryRunResult {
   const compared = verifyPrediction(snapshot, answer);
   const changedPaths = compared.differences.flatMap((difference) =>
     difference.cause === "changed" ? [difference.path] : [],
@@ -90,7 +97,7 @@ function judgeOutcome(snapshot: Snapshot, request: DryRunRequest, answer: DryRun
   // The comparison knows only the merge, and not the validation that follows it.
   const isExpectedRefusal = !accepted && compared.differences.length === 0 && isRefusalPredicted(snapshot, answer);
   const outcome = isExpectedRefusal ? "agrees" : compared.outcome;
-  const { masking, redact } = createSnapshotHider(snapshot);
+  const { masking, redact } = createSnapshotHider(snapshot, secrets);
   // Admission may add a credential that neither the manifest nor the live object has.
   const differences = compared.differences.map((difference) => {
     if (!("serverValue" in difference)) return difference;

@@ -95,7 +95,7 @@ export function createDryRuns({ sources, analysis, builds }: AnalyzedFiles, onCh
     if (snapshot === undefined || client === undefined)
       return { problem: "This object is not compared with a cluster" };
     if (!isFinished || snapshot.document.kind !== "objects") return { problem: "The text does not parse" };
-    return prepareDryRun(client, object, snapshot);
+    return prepareDryRun(client, object, snapshot, analysis.getSecrets(object.file));
   }
 
   async function send(object: LocatedObject, beforeSend: BeforeSend, snapshot?: Snapshot): Promise<DryRunResult> {

@@ -2,11 +2,12 @@
 
 import path from "node:path";
 import { maxFileBytes, mebibyte } from "../../../shared/inputLimits.ts";
+import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } from "../../../shared/messages.ts";
 import { predictMigration } from "../../../shared/ownership/consequences/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
-import { createSnapshotHider } from "../../applyPlan/masking/public.ts";
+import { createHiderFromMasking, hidePlan } from "../../applyPlan/masking/public.ts";
 import { listSentObjects } from "../../applyPlan/plan/public.ts";
 import { explainNoLiveObject } from "../../applyPlan/queries/public.ts";
 import type { InputFileText } from "../../applyPlan/types/public.ts";
@@ -48,11 +49,12 @@ export async function migrateFiles(
     const getFileName = (file: string): string => path.relative(folder, file);
     const plans: MigrationPlan[] = [];
     let firstLiveProblem: LiveObjectUnavailable | undefined;
-    for await (const unitPlan of service.analyze(units, { snapshots: true, signal })) {
+    for await (const analyzedPlan of service.analyze(units, { snapshots: true, signal })) {
+      const unitPlan = hidePlan(analyzedPlan);
       plans.push(planMigration(unitPlan, { folder, isForced: false, getFileName }));
       for (const { file, snapshot } of listSentObjects([unitPlan])) {
         if (snapshot === undefined) continue;
-        if (diffs.length < maxDiffs) diffs.push(...toMigrationDiffs(getFileName(file), snapshot));
+        if (diffs.length < maxDiffs) diffs.push(...toMigrationDiffs(getFileName(file), snapshot, unitPlan.masking));
         const { live, object } = snapshot;
         if (!("live" in live) && live.state !== "absent")
           firstLiveProblem ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
@@ -100,11 +102,11 @@ async function readManifests(
 }
 
 /** Returns the before and after states if the migration changes more than managedFields. */
-function toMigrationDiffs(file: string, snapshot: Snapshot): readonly MigrationDiff[] {
+function toMigrationDiffs(file: string, snapshot: Snapshot, masking: Masking): readonly MigrationDiff[] {
   const migration = predictMigration(snapshot);
   if (migration === undefined || "problem" in migration) return [];
   if (migration.removedFields.length + migration.changedPaths.length + migration.conflicts.length === 0) return [];
-  const documents = buildMigrationDiff(snapshot, createSnapshotHider(snapshot));
+  const documents = buildMigrationDiff(snapshot, createHiderFromMasking(snapshot, masking));
   return "problem" in documents
     ? []
     : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];

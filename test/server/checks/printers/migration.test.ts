@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { createSnapshotHider } from "../../../../server/applyPlan/masking/public.ts";
+import { createSnapshotHider, noSecrets } from "../../../../server/applyPlan/masking/public.ts";
 import { buildMigrationDiff } from "../../../../server/checks/printers/migration.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 /** A line diff of both documents, with + and - prefixes. */
 function diffOf(source: string): string {
   const [snapshot] = readFixture(source).snapshots;
-  const documents = snapshot && buildMigrationDiff(snapshot, createSnapshotHider(snapshot));
+  const documents = snapshot && buildMigrationDiff(snapshot, createSnapshotHider(snapshot, noSecrets));
   if (documents === undefined || "problem" in documents) return documents?.problem ?? "no object";
   const before = documents.before.split("\n");
   const after = documents.after.split("\n");
