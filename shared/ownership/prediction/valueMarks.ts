@@ -21,6 +21,7 @@ import {
 } from "../../manifest/placeholders.ts";
 import type { FieldValueWrite } from "../../manifest/writeValues.ts";
 import { maxSearches } from "../../masking/filledValues.ts";
+import { collectSecrets } from "../../masking/hiddenValues.ts";
 import { containsMaskToken } from "../../masking/tokens.ts";
 import { hasSecretValues } from "../../masking/writtenText.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
@@ -47,14 +48,14 @@ export function findValueMark(snapshot: Snapshot, write: FieldValueWrite): Value
 }
 
 /**
- * Whether a patch for the cluster must not hold the live value at this path. Unlike a manifest, it cannot have a
- * placeholder in place of what was filled in.
+ * Whether a patch for the cluster must not hold the live value at this path, since the patch and its undo are written
+ * to files. Unlike a manifest, it cannot have a placeholder in place of what is hidden or was filled in.
  */
 export function isLiveValueMarked(snapshot: Snapshot, path: FieldPath): boolean {
   const { object, kind, live } = snapshot;
   const value = valueAtPath(getUpToDateLiveObject(live), path, kind.type);
   if (value === undefined) return false;
-  if (holdsPrivateValue(snapshot, value)) return true;
+  if (holdsPrivateValue(snapshot, value) || collectSecrets(value, path).length > 0) return true;
   return (
     hasPlaceholderAtOrBelow(withFilledVariables(object), path, kind.type) ||
     findValueMark(snapshot, { path, value }) !== undefined
