@@ -420,7 +420,7 @@ test.each([
     };
     await deploy(namespace);
     await server.write(namespace, 0);
-    expect((await runCommand("check --helm web --release web", root, namespace)).stdout).toContain(
+    expect((await runCommand("check --verbose --helm web --release web", root, namespace)).stdout).toContain(
       "inside {{- if .Release.IsInstall }}",
     );
     const menu = await listMenuOf(root, "web/templates/web.yaml", namespace);
@@ -490,7 +490,9 @@ test.each([
     const namespace = `leave-${name}`;
     const { root, upgrade, run } = await installPackedChart(namespace, chartFiles, owner);
     const flags = "--server-side=true --force-conflicts";
-    expect((await run("check")).stdout).toContain("remove it with a patch in web-prod-post-renderer/patches.yaml");
+    expect((await run("check --verbose")).stdout).toContain(
+      "remove it with a patch in web-prod-post-renderer/patches.yaml",
+    );
     const [{ resolutions }] = JSON.parse((await run("check -o json")).stdout).findings;
     const force = resolutions.find(({ intent }: { intent: string }) => intent === "keep-mine");
     expect(force.recommended).toBe(false);
