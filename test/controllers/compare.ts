@@ -5,7 +5,7 @@ import { isDeferred, isUncertain } from "../../server/applyPlan/plan/timing.ts";
 import type { Plan } from "../../server/applyPlan/types/plan.ts";
 import type { PlannedObject } from "../../server/applyPlan/types/plannedObject.ts";
 import { exitCodes } from "../../server/cli/model.ts";
-import { type ApplicationComparison, compareApplications } from "./compareApplications.ts";
+import { type ApplicationComparison, compareApplications, hidesObjects } from "./compareApplications.ts";
 import { compareFields, hasChanged } from "./compareFields.ts";
 import { clusterWideKinds, getAt, identify, listAt, type Manifest } from "./manifest.ts";
 import type { Commit, Outcome } from "./model.ts";
@@ -97,7 +97,7 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
   // After a wrong verdict everything else differs too, and a unit that was not checked has no objects. Only losses
   // count then.
   const comparesAll = isRight && prediction.plans.length > 0;
-  const hasUnplannedUnit = prediction.plans.some((plan) => plan.gaps.length > 0 || willUnitFail(plan));
+  const hasUnplannedUnit = prediction.plans.some((plan) => plan.gaps.some(hidesObjects) || willUnitFail(plan));
   const counts = { objects: 0, values: 0, losses: 0 };
   for (const name of new Set([...before.keys(), ...after.keys(), ...entries.keys()])) {
     const old = before.get(name);
@@ -148,7 +148,7 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
 
 function listGaps({ plans, exitCode }: Prediction): readonly string[] {
   const reasons = plans.flatMap(({ gaps, objects }) => [
-    ...gaps,
+    ...gaps.filter(hidesObjects),
     ...objects.flatMap(({ action, notChecked }) => (action !== "outOfScope" && notChecked) || []),
   ]);
   return [

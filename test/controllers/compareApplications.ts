@@ -41,8 +41,13 @@ function fails(plan: Plan): boolean {
   );
 }
 
+/** A setting that is not predicted hides no object, so its gap excuses no difference. */
+export function hidesObjects({ cause }: Plan["gaps"][number]): boolean {
+  return cause !== "not-predicted";
+}
+
 function hasGap({ gaps, objects }: Plan): boolean {
-  return gaps.length > 0 || objects.some(({ action }) => action === "notChecked");
+  return gaps.some(hidesObjects) || objects.some(({ action }) => action === "notChecked");
 }
 
 function readPlannedVerdict(plan: Plan): UnitDecision["verdict"] {

@@ -26,7 +26,7 @@ export { estimatedRemovalsNote } from "./planFile.ts";
 export { planRow, planUnknownRows } from "./planRow.ts";
 export { findOldErrors, markPreexisting, mayBePreexisting, noteOldErrors, splitPreexisting } from "./preexisting.ts";
 export { isAboutField, listRows } from "./rows.ts";
-export { isDecidedByComparison, runUnit } from "./runUnit.ts";
+export { addUnpredictedGaps, isDecidedByComparison, runUnit } from "./runUnit.ts";
 export { applyScope, describeOutOfScope, listOutOfScope } from "./scope.ts";
 export { createDuplicateCreationCheck } from "./sharedCreations.ts";
 export { explainSkippedFileRole, formatNotChecked, listSkippedDocuments } from "./skipping.ts";

@@ -49,7 +49,11 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
 /** Adds a gap for each setting that is not predicted. It hides no object, and matters only if something is applied. */
 function withUnpredicted(unit: PredictedUnit, config: DeployerConfig, steps: readonly ApplyStep[]): PredictedUnit {
   if (startsNothing(unit.decision) || !steps.some(isChange)) return unit;
-  const gaps = (findDeployer(config)?.listUnpredicted?.(config, steps) ?? [])
+  return addUnpredictedGaps(unit, findDeployer(config)?.listUnpredicted?.(config, steps) ?? []);
+}
+
+export function addUnpredictedGaps(unit: PredictedUnit, settings: readonly string[]): PredictedUnit {
+  const gaps = settings
     .map((setting) => `${setting}, which is not predicted`)
     .filter((reason) => !unit.gaps.some((gap) => gap.reason === reason))
     .map(

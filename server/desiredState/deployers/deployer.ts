@@ -261,6 +261,8 @@ export interface UnitOrdering {
   readonly dependencies: readonly ObjectKey[];
   /** The objects that must be ready before the unit itself counts as ready. */
   readonly awaitedObjects: readonly ObjectKey[] | "all";
+  /** Whether the unit is ready only once its workloads are, although it waits for no unit that it declares. */
+  readonly awaitsOwnObjects?: boolean;
   /**
    * Identifies the unit's source. A dependency that has the same source must have applied the same revision before this
    * unit starts.

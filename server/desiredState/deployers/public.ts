@@ -115,6 +115,7 @@ export {
   type ApplyTiming,
   type ComparisonFacts,
   isChange,
+  mayStayUnhealthy,
   stopByFailure,
   type UnitSteps,
 } from "./unitRun.ts";

@@ -3,6 +3,7 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { ComparisonError } from "../../../shared/ownership/consequences/comparison/comparisonError.ts";
+import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { UnitRuleFinding } from "./unitRuleFinding.ts";
 
@@ -114,6 +115,14 @@ export type StepFinding = UnitRuleFinding & { readonly step?: ApplyStep };
 
 export function isChange({ action }: Pick<ApplyStep, "action">): boolean {
   return ["create", "update", "replace", "delete", "fail"].includes(action);
+}
+
+const kindsWithPods: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job", "Pod"];
+
+/** Whether the step writes an object whose health depends on its pods or its operator, and so is not predicted. */
+export function mayStayUnhealthy({ action, object }: Pick<ApplyStep, "action" | "object">): boolean {
+  const isWritten = ["create", "update", "replace"].includes(action);
+  return isWritten && (kindsWithPods.includes(object.kind) || !isBuiltInKind(object));
 }
 
 export function isCertainStepFailure({ action, isUncertain }: ApplyStep): boolean {

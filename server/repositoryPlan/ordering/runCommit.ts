@@ -3,6 +3,7 @@
 import { runUnit } from "../../applyPlan/plan/public.ts";
 import type { Plan, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { createSemaphore } from "../../io/async/public.ts";
+import { reportAwaitedHealth } from "./awaitedHealth.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";
 import { createCommitPredictor } from "./commitView.ts";
 import { reportDeletedPrerequisites } from "./deletedPrerequisites.ts";
@@ -80,6 +81,8 @@ export async function runCommit(
   order = createUnitOrder(runs);
   runs = await mapUnits(runs, (run) => addLossesOfMixedStates(run, { ...context, runs, order, predictAgain }));
 
+  order = createUnitOrder(runs);
+  runs = runs.map((run) => reportAwaitedHealth(run, order));
   runs = reportDeletedPrerequisites(runs, createUnitOrder(runs), context.getSettings);
   for (const relate of [withoutAnsweredGaps, addUninstalledObjects, markRenamedUnits, settleParentsOfRestingUnits])
     runs = relate(runs);

@@ -4,11 +4,13 @@
  * @module-tag slow
  */
 import { readFileSync } from "node:fs";
+import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
-import { type Commit, claim, config, run } from "../../support/argoCommit.ts";
+import { brokenConfig, type Commit, claim, config, createManifest, hook, run } from "../../support/argoCommit.ts";
 import { cli } from "../../support/cli.ts";
 import { repositoryUrl, toYaml } from "../../support/environments.ts";
+import { pathWithHelm } from "../../support/helm.ts";
 import { createHistory, type Tree } from "../../support/reviewedHistory.ts";
 
 function summarize({ code, stdout }: { readonly code: number; readonly stdout: string }) {
@@ -21,12 +23,16 @@ async function review(tree: Readonly<Record<string, string>>, change: Tree) {
   return summarize(
     await cli("check -R -f . --base HEAD --changed-since HEAD --strict -o json", {
       cwd: createHistory(tree, change).root,
+      variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) },
     }),
   );
 }
 
 const printConfigMap = (level: string): string =>
   toYaml({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a", namespace: "shop" }, data: { level } });
+
+const createPod = (image: string, options = {}) =>
+  createManifest("v1", "Pod", "web", { spec: { containers: [{ name: "web", image }] } }, options);
 
 describe("Argo CD", () => {
   const sync = async (commit: Commit) => summarize(await run(commit, "check -R -f . --strict -o json"));
@@ -45,6 +51,20 @@ describe("Argo CD", () => {
       gaps: expect.stringContaining(words),
     });
     expect(await sync({ before, after: before, ...setting })).toMatchObject({ code: 0, gaps: "" });
+  });
+
+  test("a SyncFail hook, only if the sync fails", async () => {
+    const before = [config("a")];
+    const failing = await sync({ before, after: [config("a"), brokenConfig(), hook("SyncFail")] });
+    expect(failing.gaps).toContain("the SyncFail hook Job");
+    expect(await sync({ before, after: [config("a", "debug"), hook("SyncFail")] })).toMatchObject({ gaps: "" });
+  });
+
+  test("the health of a workload, only if a later wave changes", async () => {
+    const syncWithWave = (wave: string) =>
+      sync({ before: [config("a")], after: [config("a", "debug"), createPod("web:1", { "sync-wave": wave })] });
+    expect((await syncWithWave("-1")).gaps).toMatch(/reaches ConfigMap \S*a only if Pod \S*web becomes healthy/);
+    expect(await syncWithWave("1")).toMatchObject({ gaps: "" });
   });
 
   test("an excluded kind may not be pruned", async () => {
@@ -119,6 +139,52 @@ test.each([
   const recipe = /--strict --out-of-scope (\S+)/.exec(readFileSync("docs/ci.md", "utf8"))?.[0];
   const { root: cwd } = createHistory(tree, { "shop/a.yaml": printConfigMap("debug") });
   expect(await cli(`check -R -f . --base HEAD --changed-since HEAD ${recipe}`, { cwd })).toMatchObject({ code: 0 });
+});
+
+describe("the health of a workload under Flux", () => {
+  const sourceRef = { kind: "GitRepository", name: "flux-system" };
+  const printPod = (image: string): string =>
+    toYaml({ ...createPod(image), metadata: { name: "web", namespace: "shop" } });
+  const printUnit = (apiVersion: string, kind: string, name: string, spec: object): string =>
+    toYaml({ apiVersion, kind, metadata: { name, namespace: "flux-system" }, spec: { interval: "1h", ...spec } });
+
+  test.each([
+    [{ wait: true }, /^it starts only if Pod shop\/web of Kustomization web becomes healthy/],
+    [{ healthChecks: [{ apiVersion: "v1", kind: "Pod", name: "web", namespace: "shop" }] }, /^it starts only if Pod/],
+    [{}, /^$/],
+  ])("holds up a dependent unit: %j", async (checks, gaps) => {
+    const printKustomization = (name: string, spec: object): string =>
+      printUnit("kustomize.toolkit.fluxcd.io/v1", "Kustomization", name, {
+        path: name,
+        prune: true,
+        sourceRef,
+        ...spec,
+      });
+    const tree = {
+      "flux/web.yaml": printKustomization("web", checks),
+      "flux/shop.yaml": printKustomization("shop", { dependsOn: [{ name: "web" }] }),
+      "web/pod.yaml": printPod("web:1"),
+      "shop/a.yaml": printConfigMap("info"),
+    };
+    const change = { "web/pod.yaml": printPod("web:2"), "shop/a.yaml": printConfigMap("debug") };
+    expect((await review(tree, change)).gaps).toMatch(gaps);
+  });
+
+  test.each([
+    [{ remediation: { retries: 1 } }, /^Flux rolls the release back unless Pod shop\/web becomes ready/],
+    [{ remediation: { retries: 1, strategy: "uninstall" } }, /^Flux uninstalls the release with its data unless/],
+    [{ remediation: { retries: 1 }, disableWait: true }, /^$/],
+    [{}, /^$/],
+  ])("can undo an upgrade: %j", async (upgrade, gaps) => {
+    const chart = { spec: { chart: "./chart", reconcileStrategy: "Revision", sourceRef } };
+    const tree = {
+      "release.yaml": printUnit("helm.toolkit.fluxcd.io/v2", "HelmRelease", "shop", { chart, upgrade }),
+      "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+      "chart/values.yaml": JSON.stringify({ dns: "Default" }),
+      "chart/templates/pod.yaml": printPod("web:1"),
+    };
+    expect((await review(tree, { "chart/templates/pod.yaml": printPod("web:2") })).gaps).toMatch(gaps);
+  });
 });
 
 describe("a HelmChart of k3s", () => {

@@ -72,7 +72,13 @@ export const fluxHelmRelease: Deployer = {
     const spec = valueAt(controller.value, "spec");
     const createdNamespace =
       valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined;
-    return { dependencies: readDependencies(controller), awaitedObjects: [], createdNamespace };
+    const waits = valueAt(controller.value, "spec", "upgrade", "disableWait") !== true;
+    return {
+      dependencies: readDependencies(controller),
+      awaitedObjects: [],
+      awaitsOwnObjects: waits,
+      createdNamespace,
+    };
   },
   run: runRelease,
   chooseApply: (request, inferredMethod) => ({ method: chooseApplyMethod(request, inferredMethod) }),

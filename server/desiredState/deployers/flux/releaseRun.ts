@@ -20,7 +20,8 @@ export function runRelease({ controller, decision }: DeployerConfig, unit: UnitS
   if (decision?.cause === "unchanged") return correctDrift(decision, unit);
   if (decision !== undefined && startsNothing(decision)) return leaveUnstarted(unit.name, decision);
   const failures = unit.steps.filter(isCertainStepFailure);
-  const findings = failures.length > 0 && uninstallsOnFailure(controller?.value) ? warnOfUninstall(unit) : [];
+  const uninstalls = failures.length > 0 && findRemediation(controller?.value) === "uninstall";
+  const findings = uninstalls ? warnOfUninstall(unit) : [];
   // A reinstall uninstalls the release before anything can fail, so no failure stops its steps.
   if (decision?.action === "reinstall") return { decision, findings, getTiming: () => undefined };
   // Helm renders the chart and resolves every kind before its first write, so these failures stop all steps.
@@ -94,12 +95,14 @@ function adviseLeavingToControllers(steps: readonly ApplyStep[]): string | undef
     : `Leave the changed fields to ${formatList(names)}: take them out of the release before an upgrade or drift correction overwrites them`;
 }
 
-function uninstallsOnFailure(release: Value | undefined): boolean {
+/** What Flux does after an upgrade of the HelmRelease has failed. Undefined if it leaves the release as it is. */
+export function findRemediation(release: Value | undefined): "uninstall" | "rollback" | undefined {
   const remediation = valueAt(release, "spec", "upgrade", "remediation");
   const remediates =
     (valueAt(remediation, "retries") ?? 0) !== 0 || valueAt(remediation, "remediateLastFailure") === true;
   const onlyRetries = stringAt(release, "spec", "upgrade", "strategy", "name") === "RetryOnFailure";
-  return remediates && !onlyRetries && stringAt(remediation, "strategy") === "uninstall";
+  if (!remediates || onlyRetries) return undefined;
+  return stringAt(remediation, "strategy") === "uninstall" ? "uninstall" : "rollback";
 }
 
 function warnOfUninstall({ name, steps, dataKinds }: UnitSteps): readonly StepFinding[] {
