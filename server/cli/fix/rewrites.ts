@@ -13,7 +13,8 @@ import { type DiffSide, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
 /** Formats a rewrite as a unified diff, with dots for what the plan hides. */
 export function printFileRewrite(fileEdits: FileEdits, name: string, useColor: boolean): string {
   const { text, edits } = fileEdits;
-  const { before, after } = redactEditedFile(fileEdits);
+  const before = redactOriginalText(fileEdits);
+  const after = redactEditedText(fileEdits);
   const toDiffSide = (sideText: string, shownText: string): DiffSide => {
     const lines = shownText.split(/\r?\n/);
     return { name, text: sideText, show: (line) => lines[line] ?? "" };
@@ -21,16 +22,17 @@ export function printFileRewrite(fileEdits: FileEdits, name: string, useColor: b
   return printUnifiedDiff(toDiffSide(text, before), toDiffSide(applyEdits(text, edits), after), useColor);
 }
 
-/** A file before and after its edits, with a dot for each character that a plan hides. */
-export function redactEditedFile({
-  text,
-  edits,
-  redactors = [],
-}: FileEdits): Readonly<Record<"before" | "after", string>> {
-  return redactors.reduce(({ before, after }, redact) => ({ before: redact(before), after: redact(after, before) }), {
-    before: text,
-    after: applyEdits(text, edits),
-  });
+/** A file before its edits, with a dot for each character that a plan hides. */
+function redactOriginalText({ text, redactors = [] }: Pick<FileEdits, "text" | "redactors">): string {
+  return redactors.reduce((before, redact) => redact(before), text);
+}
+
+/** The same after its edits. */
+export function redactEditedText({ text, edits, redactors = [] }: FileEdits): string {
+  return redactors.reduce(
+    (after, redact, index) => redact(after, redactOriginalText({ text, redactors: redactors.slice(0, index) })),
+    applyEdits(text, edits),
+  );
 }
 
 /** Why a file was not written. `problem` ends the sentence "cannot write FILE: ". */

@@ -16,7 +16,7 @@ import { composeResolutionTitle } from "../../applyPlan/queries/public.ts";
 import type { FileEdits, Preview, Resolution } from "../../applyPlan/types/public.ts";
 import { describeOptionStep } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
-import { redactEditedFile } from "../fix/rewrites.ts";
+import { redactEditedText } from "../fix/rewrites.ts";
 import { toOneBased } from "../reports/annotations.ts";
 import { toPlainJson } from "../reports/jsonRows.ts";
 
@@ -132,7 +132,7 @@ function listSmallestEdits(file: FileEdits): { readonly edits: readonly JsonEdit
     shiftEdits(diffAsEdits(text.slice(range.start, range.end), newText, diffWordsWithSpace), range.start),
   );
   // Redacting reads the whole file, once for each of its fields, and a removal has no text to show.
-  const shownText = smallestEdits.some(({ newText }) => newText !== "") ? redactEditedFile(file).after : "";
+  const shownText = smallestEdits.some(({ newText }) => newText !== "") ? redactEditedText(file) : "";
   let shift = 0;
   const shownEdits = smallestEdits.map(({ range: { start, end }, newText }) => {
     const shownStart = start + shift;
