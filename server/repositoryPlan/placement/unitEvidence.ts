@@ -40,7 +40,21 @@ export async function readEvidence(
       ...planner,
       render: (unit, context) => planner.catalog.render(unit, { ...context, open }),
     };
-    const former = toEvidence((await planSelectedUnit(formerPlanner, { ...selection, inputs }, probeOptions)).plan);
+    const planFormerTexts = async (): Promise<UnitEvidence> =>
+      toEvidence((await planSelectedUnit(formerPlanner, { ...selection, inputs }, probeOptions)).plan);
+    // If the former texts replace every changed file, no edit bears on the result, and the editor keeps it.
+    const isOfBaseAlone = [...formerTexts.keys()].every((file) => open.has(file) && files.includes(file));
+    const { id, declaration, deployer } = selection.unit;
+    const request = [
+      "evidence",
+      id,
+      declaration?.value,
+      deployer?.value,
+      selection.isWhole,
+      inputs.map(({ name }) => name),
+    ];
+    const kept = isOfBaseAlone ? planner.keptSessions : undefined;
+    const former = await (kept?.getOrComputeForBase(request, planFormerTexts) ?? planFormerTexts());
     return former.objects.length > 0 ? former : evidence;
   }
   return { ...evidence, readBeforeChange: () => (formerEvidence ??= readFormerEvidence()) };

@@ -75,3 +75,27 @@ test("the plan follows an edit that renames an object", async () => {
   await workspace.type("all.yaml", "name: web0", "name: other");
   expect(await workspace.viewWith("create shop/other")).not.toContain("update shop/web0");
 });
+
+test("typing in a base plans its overlays only once as they were before", async () => {
+  const cluster = startWatchedCluster();
+  cluster.apply(manifest.replace("web:1", "web:prod"));
+  const printOverlay = (tag: string): string =>
+    `resources: [../base]\nimages: [{name: registry.example.test/web, newTag: ${tag}}]\n`;
+  const files = {
+    "base/kustomization.yaml": "resources: [web.yaml]\n",
+    "base/web.yaml": manifest,
+    "dev/kustomization.yaml": printOverlay("dev"),
+    "prod/kustomization.yaml": printOverlay("prod"),
+  };
+  const workspace = await editRepository(repositoryWith(files), cluster.wireOptions);
+  await workspace.open("base/web.yaml");
+  await workspace.getStatus("base/web.yaml");
+  async function type(replicas: number): Promise<void> {
+    await workspace.type("base/web.yaml", `replicas: ${replicas - 1}`, `replicas: ${replicas}`);
+    const view = await workspace.viewWith("update shop/web");
+    expect(view).toContain("this one runs prod");
+  }
+  expect(await countCalls("planFormerTexts", () => type(4))).toBeGreaterThan(0);
+  await type(5);
+  expect(await countCalls("planFormerTexts", () => type(6))).toBe(0);
+});
