@@ -109,7 +109,7 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await eventually("the removal", () => assert.doesNotMatch(document.getText(), /replicas/));
       await vscode.commands.executeCommand("undo");
       await eventually("the undo", () => assert.equal(document.getText(), manifest));
-      await chooseQuickFix(document, "memory:", "Remove all fields I don't own (3)", "remove-all-menu");
+      await chooseQuickFix(document, "memory:", "Remove all fields I don't own (2)", "remove-all-menu");
       await showsInReview("Remove 2 fields");
       await showsInReview("a new cluster lacks your 2 items");
       await pictures("remove-all");
