@@ -14,6 +14,7 @@ import {
   type ValueMap,
   valueAt,
 } from "../fieldpath/value.ts";
+import { isBareFlag } from "../util/arguments.ts";
 import { containsMaskToken, replaceMaskTokens } from "./tokens.ts";
 
 /**
@@ -97,11 +98,6 @@ function replaceInList(masked: ValueList, own: ValueList, choose: PartChooser, n
 function readKey(item: Value | undefined): string | undefined {
   if (typeof item !== "string") return stringAt(item, "name");
   return /^\s{0,200}(?:- |export )?[\w./"'-]{1,200} ?[=:]/.exec(item)?.[0];
-}
-
-/** A flag whose value is the next item: `--password`. */
-function isBareFlag(item: Value | undefined): boolean {
-  return typeof item === "string" && /^--?[\w.-]+$/.test(item);
 }
 
 /** Whether a scalar has all that is visible of a masked text, in the same order. */

@@ -3,6 +3,8 @@
  * the last is its noun. `TOKEN_EXPIRY` is an expiry, and `KEYCLOAK_REALM` has no key.
  */
 
+import { isBareFlag } from "../util/arguments.ts";
+
 /**
  * What the names at and above a value say of it.
  *
@@ -163,7 +165,6 @@ export function judgeEntry(parent: Secrecy, key: string, readText: (key: string)
 
 /** Judges a list item by the one before it, which may be a flag such as `--password`. */
 export function judgeItem(list: Secrecy, previousItem: unknown): Secrecy {
-  const isFlag = typeof previousItem === "string" && /^-[\w.-]+$/.test(previousItem);
-  const flag = isFlag ? judgeName("plain", previousItem) : "plain";
+  const flag = isBareFlag(previousItem) ? judgeName("plain", String(previousItem)) : "plain";
   return namesSecret(flag) || (suggestsSecret(flag) && !suggestsSecret(list)) ? flag : list;
 }

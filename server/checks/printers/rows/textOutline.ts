@@ -3,8 +3,9 @@
  * and flags whose value is the next argument.
  */
 
+import { isBareFlag } from "../../../../shared/util/arguments.ts";
+
 const sectionPattern = /^\[\[?[\w"' .:/@-]+\]\]?$/;
-const bareFlagPattern = /^--?\w[\w.-]*$/;
 const namePattern = /^["']?(?:(?:job_)?name|alert|record|title)["']?[\s:=]/i;
 
 interface OutlineNode {
@@ -50,7 +51,7 @@ export function isCommentOrEmpty(line: string): boolean {
 /** A section, a key above a list and a flag have lines below them that are not indented. */
 function measureDepthOffset(text: string, previous: OutlineNode | undefined): number {
   if (sectionPattern.test(text)) return -0.5;
-  const isFlagValue = previous !== undefined && bareFlagPattern.test(previous.text) && !text.startsWith("-");
+  const isFlagValue = isBareFlag(previous?.text) && !text.startsWith("-");
   return isFlagValue || text.startsWith("- ") ? 0.5 : 0;
 }
 

@@ -9,6 +9,7 @@ import { isCollection, isList, isMap, mapValues, stringAt, type Value } from "..
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { storedCredentialInputName } from "../../../../shared/ownership/model/renderFacts.ts";
+import { isBareFlag } from "../../../../shared/util/arguments.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import type { StoredRelease } from "../../../io/cluster/ports.ts";
 import { wildcardKey } from "./inspectedStandIns.ts";
@@ -133,7 +134,7 @@ function findLastValue(object: Value, keys: KeyPath, { withheld, release }: Helm
     const name = stringAt(child, "name");
     // The flag before an argument decides whether reports hide it, so the argument is the same only after that flag.
     const lastFlag = isList(lastValue) ? String(lastValue[Number(key) - 1]) : "";
-    if (/^-[\w.-]+$/.test(lastFlag) && valueAtKeyPath(value, [Number(key) - 1]) !== lastFlag) return undefined;
+    if (isBareFlag(lastFlag) && valueAtKeyPath(value, [Number(key) - 1]) !== lastFlag) return undefined;
     lastValue =
       isList(lastValue) && name !== undefined
         ? lastValue.find((item) => stringAt(item, "name") === name)

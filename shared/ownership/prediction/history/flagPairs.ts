@@ -1,6 +1,7 @@
 /** Lets `--port 8080` in a list of arguments be merged as one item, like `--port=8080`. */
 
 import type { Value, ValueList } from "../../../fieldpath/value.ts";
+import { isBareFlag } from "../../../util/arguments.ts";
 
 /** No argument of a process can have a NUL. */
 const separator = "=\0";
@@ -13,7 +14,7 @@ export function isFlag(argument: Value | undefined): boolean {
 export function joinFlagPairs(args: ValueList): ValueList {
   const takesNext = (index: number): boolean => {
     const next = args[index + 1];
-    return /^--?[a-z][\w.-]*$/i.test(String(args[index])) && typeof next === "string" && !isFlag(next) && next !== "--";
+    return isBareFlag(args[index]) && typeof next === "string" && !isFlag(next) && next !== "--";
   };
   return args.flatMap((argument, index) => {
     if (takesNext(index - 1)) return [];
