@@ -499,14 +499,18 @@ test("a flag that the chart prints at another position is kept by one forced upg
   expect(await kubectl(readPod)).toContain('["--level=2","--verbose","--port=80"]');
 });
 
-const patchedOffer = /\[take-theirs\] .* with a patch in web-prod-post-renderer\/patches\.yaml/;
+/** A patch would pin the whole image, so that a later change of its other values would not arrive. */
+function expectEditByHand(stdout: string): void {
+  expect(stdout).toContain("Edit by hand");
+  expect(stdout).not.toContain("[take-theirs]");
+}
 
 test("a value that would also change the selector is refused, with that reason", async () => {
   const { kubectl, run } = await installProject({
     chart: createChart(splitImageDefaults, { image: splitImage, selector: '{version: "{{ .Values.image.tag }}"}' }),
   });
   await kubectl("set image deploy/web app=example.test/shop/app:1.1");
-  expect((await run("resolve")).stdout).toMatch(patchedOffer);
+  expectEditByHand((await run("resolve")).stdout);
   expect((await run("fix --keep-live image --write")).stderr).toContain("would also make the apply");
 });
 
@@ -516,7 +520,7 @@ test("a value that the chart rejects is refused with the chart's own words", asy
     chart: { ...createChart(splitImageDefaults, { image: splitImage }), "templates/NOTES.txt": guard },
   });
   await kubectl("set image deploy/web app=mirror.test/shop/app:1.0");
-  expect((await run("resolve")).stdout).toMatch(patchedOffer);
+  expectEditByHand((await run("resolve")).stdout);
   expect((await run("fix --keep-live image")).stderr).toMatch(/the chart rejects .*unknown registry/);
 });
 

@@ -165,6 +165,14 @@ test.each([
     reason: "builds from peers",
   },
   {
+    name: "one word that a value is a part of",
+    chart: createChart("host: db\n", {
+      container: '          env:\n            - name: URL\n              value: "tcp://{{ .Values.host }}/?retry=5"',
+    }),
+    edit: patchContainer("replace", "/env/0/value", "tcp://db/?retry=50"),
+    reason: "builds from host",
+  },
+  {
     name: "an item that a switch can move",
     chart: createChart("debug: false\n", {
       container: "          args:\n{{- if .Values.debug }}\n            - -v\n{{- end }}\n            - --retry=5",
@@ -179,4 +187,15 @@ test.each([
   expect(stdout).toContain(reason);
   expect(stdout).toContain("Edit by hand");
   expect(stdout).toMatch(/^ +kubectl patch .*50/m);
+});
+
+test("a word that no value feeds is patched, although values print the keys beside it", async () => {
+  const template =
+    "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata:\n  mode: slow\n  {{- toYaml .Values.more | nindent 2 }}\n";
+  const { kubectl, run } = await installProject({
+    chart: { "values.yaml": "more: {size: small}\n", "templates/settings.yaml": template },
+  });
+  await kubectl('patch configmap/settings -p {"data":{"mode":"fast"}}');
+  const { stdout, stderr } = await run("resolve --choose mode=take-theirs");
+  expect(stdout, stderr).toMatch(/^\+.*fast/m);
 });

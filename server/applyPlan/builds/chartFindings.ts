@@ -6,7 +6,6 @@
 import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { getFieldName } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isList, stringAt } from "../../../shared/fieldpath/value.ts";
-import { isMultiLineText } from "../../../shared/hunks/lines.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import type { Advice, DetailText, Finding, FindingStatement } from "../../../shared/ownership/model/finding.ts";
@@ -147,7 +146,8 @@ export function describeChartEdits(traced: TracedFinding): AdviceContext {
   const valuesTextWithDoubt = `${valuesText} if the chart allows it`;
   // No patch is written for a text or a list that values feed.
   const printed = traced.build.rendering.readPrintedField?.(getFieldName(finding.path.at(-1)) ?? "", traced.source);
-  if (printed?.isConstant === false && (isMultiLineText(sent) || isList(sent))) return { writing: valuesTextWithDoubt };
+  if (printed?.isConstant === false && (typeof sent === "string" || isList(sent)))
+    return { writing: valuesTextWithDoubt };
   if (sent === undefined || (isCollection(sent) && onlyAddsTo(sent, live)))
     return { writing: `${valuesTextWithDoubt}${patchMethod === undefined ? "" : `, or else ${patchMethod}`}` };
   const pinsValue = traced.build.rendering.postRenderer !== undefined;

@@ -36,9 +36,7 @@ function describeBaseCaveat(patch: WrittenPatch): string | undefined {
 
 function explainFedText(unit: RenderedUnit, { object, changes }: WrittenPatch): string | undefined {
   for (const { keys, value } of changes) {
-    const before = valueAtKeyPath(object.value, keys);
-    // Several words on one line, such as a program's options, are a text too.
-    if (value === undefined || typeof before !== "string" || !/\S[\s,]+\S/.test(before)) continue;
+    if (value === undefined || typeof valueAtKeyPath(object.value, keys) !== "string") continue;
     const printed = findPrintedField(unit, object, keys);
     if (!printed?.isConstant) return `a patch would freeze a text that the chart builds from ${nameValues(printed)}`;
   }

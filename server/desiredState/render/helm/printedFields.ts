@@ -24,10 +24,12 @@ export function readPrintedField(
   const { file: path, key: range } = source.packedLine ?? source.writtenBy ?? source;
   const file = [...templates.values()].find((template) => template.file === path);
   if (file === undefined || range === undefined) return undefined;
-  if (![key, `"${key}"`, `'${key}'`].includes(getChartFileText(file).slice(range.start, range.end))) return undefined;
   const [keyLine, ...laterLines] = parseTemplate(file).filter(({ end }) => end >= range.start);
   if (keyLine === undefined) return undefined;
-  const body = selectBody(laterLines, range.start - keyLine.start);
+  if (![key, `"${key}"`, `'${key}'`].includes(getChartFileText(file).slice(range.start, range.end)))
+    return isConstantItem(keyLine, laterLines) ? constantField : undefined;
+  const mayBeList = /^\s*:\s*(?:#.*)?$/.test(keyLine.textWithActionsBlanked.slice(range.end - keyLine.start).trimEnd());
+  const body = selectBody(laterLines, range.start - keyLine.start, mayBeList);
   const lines = [keyLine, ...body];
   const references = lines.flatMap(({ actions }) => actions.flatMap(({ code }) => findValueReferences(code)));
   return {
@@ -36,6 +38,14 @@ export function readPrintedField(
     fixedItems: readsValues(keyLine) ? [] : listFixedItems(body),
     loops: listLoops(laterLines, body.length),
   };
+}
+
+const constantField: PrintedField = { isConstant: true, valueNames: [], fixedItems: [], loops: [] };
+
+/** Whether a line starts a list item that no value feeds. A plain item, or a field in braces, has no key line of its own. */
+function isConstantItem(line: ParsedTemplateLine, laterLines: readonly ParsedTemplateLine[]): boolean {
+  const column = line.textWithActionsBlanked.search(/\S/);
+  return startsItem(line, column) && ![line, ...selectBody(laterLines, column, false)].some(readsValues);
 }
 
 /** Whether a line has nothing but actions, so that its own indentation says nothing of where it prints. */
@@ -50,16 +60,20 @@ function startsItem({ textWithActionsBlanked }: ParsedTemplateLine, column: numb
 }
 
 /** The lines that print the value of a key in this column. The conditions after the last of them guard the next key. */
-function selectBody(lines: readonly ParsedTemplateLine[], keyColumn: number): readonly ParsedTemplateLine[] {
+function selectBody(
+  lines: readonly ParsedTemplateLine[],
+  keyColumn: number,
+  mayBeList: boolean,
+): readonly ParsedTemplateLine[] {
   let length = 0;
   for (const [index, line] of lines.entries()) {
     const text = line.textWithActionsBlanked;
     const column = text.search(/\S/);
     if (column < 0 || (column <= keyColumn && text.startsWith("#", column))) continue;
-    // An action that is indented like the key may print items of its list.
+    // An action that is indented like the key prints either items of its list or the keys beside it.
     const isInside = hasOnlyActions(line)
-      ? readIndentation(line) >= keyColumn
-      : column > keyColumn || startsItem(line, keyColumn);
+      ? readIndentation(line) >= keyColumn + (mayBeList ? 0 : 1)
+      : column > keyColumn || (mayBeList && startsItem(line, keyColumn));
     if (!isInside) break;
     length = index + 1;
   }

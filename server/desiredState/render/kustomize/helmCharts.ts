@@ -125,6 +125,9 @@ function restoreSourcesOfChart(
   const { files, leftOut, possibleFailures, errors, notes } = rendering;
   return {
     ...builtRendering,
+    // Each chart knows only its own templates.
+    readPrintedField: (key, source) =>
+      rendering.readPrintedField?.(key, source) ?? builtRendering.readPrintedField?.(key, source),
     objects: builtRendering.objects.map((object) =>
       generatedFile.restoreOriginalSources({ ...object, value: setHelmGeneratedAnnotation(object.value, false) }),
     ),
