@@ -14,7 +14,7 @@ import type {
 import { lowerFirst } from "../../shared/util/text.ts";
 import { escapeHtml, renderButton, renderFold, renderList, renderSymbol, renderWithFlags } from "./html.ts";
 import { describeButton, isOvertaken, listCopiedSteps, type ReviewState } from "./model.ts";
-import { renderRows } from "./rowMarkup.ts";
+import { renderRemedy, renderRestorations, renderRows } from "./rowMarkup.ts";
 
 const symbolsByOutcome: Readonly<Record<VerdictAfterEdits["outcome"], string>> = {
   succeeds: "✓",
@@ -49,29 +49,36 @@ export function renderReview(state: ReviewState): string {
   const header = `<header><h1>${escapeHtml(heading)}</h1> <span>${escapeHtml(review.subject)}</span></header>`;
   if (phase === "outdated") return renderFooter(state);
   if (progress === "differs") return header + renderLosses(state);
+  // A lost change can be restored only after the apply, so its command outlasts the steps.
+  const restorations = review.rows.map(renderRestorations).join("");
+  if (progress === "applied" && restorations !== "") return header + renderContent(restorations) + renderFooter(state);
   // No empty space above the footer, which has all that is left to say.
   if (progress !== "pending") return header + renderFooter(state);
   const body =
     phase === "done"
-      ? renderRemainingSteps(review) + renderUndo(review)
+      ? renderRemainingSteps(review) + restorations + renderUndo(review)
       : renderRows(review.rows) + renderRemovalLinks(review);
-  const content = `<div class="content" data-key="content" tabindex="-1">${body}</div>`;
   const warnings = renderFolderWarning(state) + renderKeptValuesWarning(state);
-  return header + warnings + renderApplierQuestion(state) + content + renderFooter(state);
+  return header + warnings + renderApplierQuestion(state) + renderContent(body) + renderFooter(state);
+}
+
+function renderContent(html: string): string {
+  return `<div class="content" data-key="content" tabindex="-1">${html}</div>`;
 }
 
 /** The lost values take the place of the verdict, each with the command that restores it. */
 function renderLosses(state: ReviewState): string {
   const losses = (state.differences ?? []).map(renderLoss).join("");
+  const restorations = state.review.rows.map(renderRestorations).join("");
   const actions = `<div class="actions">${renderMainButton(state)}</div>`;
-  return `<footer class="losses"><div class="outlook" data-key="outlook">${losses}</div>${actions}</footer>`;
+  return `<footer class="losses"><div class="outlook" data-key="outlook">${losses}${restorations}</div>${actions}</footer>`;
 }
 
 function renderLoss({ text, line, note }: ReviewDifference, index: number): string {
   const verdict = `<div class="verdict fails">${renderSymbol("✗")}<span class="text">${escapeHtml(text)}</span></div>`;
   if (line === undefined) return `${verdict}<p class="remedy remark">${escapeHtml(note ?? "")}</p>`;
   const button = renderButton("link", `restore ${index}`, { kind: "copyRestore", difference: index }, "Copy");
-  return `${verdict}<div class="remedy"><pre>${renderWithFlags(line)}</pre>${button}</div>`;
+  return verdict + renderRemedy(line, button);
 }
 
 /** What other managers have made of the values that were left to them. */

@@ -16,6 +16,8 @@ export interface ReviewState {
    * verdict depends on.
    */
   readonly fileNames: readonly string[];
+  /** Set if all of these are untitled tabs, which are edited but not saved. */
+  readonly isUntitled?: boolean;
   readonly notice?: string;
   /** What has become of the review since it is `done`. Absent until the server has been asked. */
   readonly progress?: ReviewProgress;
@@ -39,6 +41,7 @@ export type ReviewAction =
   | { readonly kind: "compare"; readonly row: string }
   | { readonly kind: "guide"; readonly row: string }
   | { readonly kind: "copy"; readonly step: number }
+  | { readonly kind: "copyRestoration"; readonly row: string; readonly index: number }
   | { readonly kind: "copyRestore"; readonly difference: number };
 
 export interface ReviewButton {
@@ -59,7 +62,9 @@ export function describeButton(state: ReviewState): ReviewButton {
   const { tickedCount = 0 } = review.removal ?? {};
   if (tickedCount > 0) parts.push(`remove ${formatCount(tickedCount, "field")}`);
   else if (fileNames.length > 0)
-    parts.push(`save ${fileNames.length === 1 ? fileNames[0] : `${fileNames.length} files`}`);
+    parts.push(
+      `${state.isUntitled ? "edit" : "save"} ${fileNames.length === 1 ? fileNames[0] : `${fileNames.length} files`}`,
+    );
   if (review.steps.length > 0) parts.push(`copy the ${hasCommand(review.steps) ? "command" : "option"}`);
   if (parts.length === 0)
     return review.rows.some(({ needsChoice }) => needsChoice)

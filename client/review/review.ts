@@ -214,6 +214,8 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     if (action.kind === "showAllChoices") return widen(open, { removal: undefined, choices: listTicks(open) });
     if (action.kind === "chooseApplier") return askForApplier(scope, state.review.applierQuestion);
     if (action.kind === "copy") return copyStep(open, action.step);
+    if (action.kind === "copyRestoration")
+      return copyLine(state.review.rows.find(({ id }) => id === action.row)?.restorations?.[action.index]?.line);
     if (action.kind === "copyRestore") return copyLine(state.differences?.[action.difference]?.line);
     await vscode.window.showTextDocument(await openDocument(scope.uri), { viewColumn: column, preview: false });
     if (action.kind === "guide") return openGuide(state.review.rows.find(({ id }) => id === action.row)?.guide);
@@ -285,6 +287,7 @@ function toState(review: Review): ReviewState {
     review,
     phase: "open",
     fileNames: [...new Set(uris.map((uri) => uri.path))].map((file) => path.posix.basename(file)),
+    isUntitled: uris.every(({ scheme }) => scheme === "untitled"),
   };
 }
 

@@ -4,7 +4,7 @@ import { type DiffLine, formatDiffLinePrefix } from "../../shared/fieldDiff.ts";
 import { noChoice, type ReviewChoice, type ReviewRow, removeChoice } from "../../shared/protocol/review.ts";
 import { groupBy } from "../../shared/util/collections.ts";
 import { formatAge, formatCount } from "../../shared/util/text.ts";
-import { escapeHtml, renderButton, renderFold, renderList, renderSymbol } from "./html.ts";
+import { escapeHtml, renderButton, renderFold, renderList, renderSymbol, renderWithFlags } from "./html.ts";
 import type { ReviewAction } from "./model.ts";
 
 export function renderRows(rows: readonly ReviewRow[]): string {
@@ -42,13 +42,30 @@ function renderRow(row: ReviewRow, name: string): string {
     : "";
   const count = row.count === undefined ? "" : `<span class="count">${escapeHtml(row.count)}</span>`;
   const title = `<div class="title"><h3>${nameHtml}</h3>${count}${compareLink}<span class="writer">${escapeHtml(writer)}</span></div>`;
-  const question = renderLines(row) + renderAnswer(row, isUndecided);
+  const question = renderLines(row) + renderAnswer(row, isUndecided) + renderRestorations(row);
   const body =
     settlement === undefined
       ? question
       : renderFold({ style: "settled", key: `settled ${id}`, summary: settlement }, question);
   const focus = `tabindex="-1" data-key="${escapeHtml(`row ${id}`)}"`;
   return `<section class="${style}" role="group" aria-label="${escapeHtml(name)}" ${focus}>${title}${body}</section>`;
+}
+
+export function renderRestorations({ id, name, restorations = [] }: ReviewRow): string {
+  return restorations
+    .map(({ text, line }, index) => {
+      const action: ReviewAction = { kind: "copyRestoration", row: id, index };
+      const button = renderButton("link", `restoration ${index} ${id}`, action, "Copy", {
+        "aria-label": `Copy the command that restores ${name}`,
+      });
+      return `<p class="remark">${escapeHtml(text)}:</p>${renderRemedy(line, button)}`;
+    })
+    .join("");
+}
+
+/** A command line that restores a value, beside the button that copies it. */
+export function renderRemedy(line: string, button: string): string {
+  return `<div class="remedy"><pre>${renderWithFlags(line)}</pre>${button}</div>`;
 }
 
 function renderCheckboxRow(row: ReviewRow, name: string, tickChoice: string): string {

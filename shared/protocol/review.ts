@@ -155,6 +155,8 @@ export interface ReviewRow {
   readonly remarks: readonly string[];
   /** Why a resolution is not among the choices, one sentence each. */
   readonly obstacles: readonly string[];
+  /** For each change that no file can keep, the command that restores it after the apply. It is no step of a choice. */
+  readonly restorations?: readonly Restoration[];
   readonly isContested: boolean;
   /** Whether the apply fails until the field has a choice. */
   readonly needsChoice: boolean;
@@ -166,6 +168,12 @@ export interface ReviewRow {
   readonly settlement?: string | undefined;
   /** The heading under which rows that need no attention are folded. */
   readonly group?: string | undefined;
+}
+
+export interface Restoration {
+  /** Says when to run `line`. A sentence without a final period. */
+  readonly text: string;
+  readonly line: string;
 }
 
 export interface ReviewChoice {

@@ -45,6 +45,7 @@ const option = { kind: "option", text: "Force", line: "--force-conflicts" } as c
 test.each([
   ["Save web.yaml", "accept", true, toState({}, ["web.yaml"])],
   ["Save 2 files and copy the command", "accept", true, toState({ steps: [command, option] }, ["a", "b"])],
+  ["Edit Untitled-1", "accept", true, { ...toState({}, ["Untitled-1"]), isUntitled: true }],
   ["Copy the option", "accept", true, toState({ steps: [option] })],
   ["Save web.yaml anyway", "accept", false, toState(failing, ["web.yaml"])],
   [
@@ -58,6 +59,18 @@ test.each([
   ["Checking…", "none", false, { ...toState({}, ["web.yaml"]), phase: "checking" } as const],
 ])("the button reads %s", (label, action, isPrimary, state) => {
   expect(describeButton(state)).toEqual({ label, action, isPrimary });
+});
+
+test.each([
+  { phase: "open" },
+  { phase: "done" },
+  { phase: "done", progress: "applied" },
+  { phase: "done", progress: "differs" },
+] as const)("the patch that restores their lines can be copied in %j, and is no step", (stage) => {
+  const restorations = [{ text: "Run this after the apply", line: "kubectl patch <their lines>" }];
+  const state = { ...toState({ rows: [{ ...row, restorations }] }), ...stage };
+  expect(renderReview(state)).toMatch(/after the apply:.*kubectl patch &.*their lines.*copyRestoration/);
+  expect(describeButton(state).action).toBe("close");
 });
 
 test("the copied line has the commands, and neither their undo nor a bare option", () => {

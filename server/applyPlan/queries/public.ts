@@ -32,6 +32,7 @@ export {
   composeResolutionTitle,
   describeAuthor,
   describeCaveats,
+  introduceRestoration,
   listRemarks,
   mentionNewCluster,
 } from "./resolutions/resolutionText.ts";

@@ -3,7 +3,12 @@
 import { printFlowStyleEntry } from "../../../shared/manifest/printYaml.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { isAboutField, listRows } from "../../applyPlan/plan/public.ts";
-import { composeResolutionTitle, describeAuthor, listRemarks } from "../../applyPlan/queries/public.ts";
+import {
+  composeResolutionTitle,
+  describeAuthor,
+  introduceRestoration,
+  listRemarks,
+} from "../../applyPlan/queries/public.ts";
 import type { Plan, PlanFinding, Resolution } from "../../applyPlan/types/public.ts";
 import { describeValues, nameRows } from "../../checks/printers/public.ts";
 import {
@@ -58,16 +63,9 @@ export function describeDisputedField(
 }
 
 /** The command that restores a live value after the apply. It is indented further than the sentence before it. */
-export function describeRestoration(
-  { dispute: { restoration, subject } }: DisputedField,
-  indent = "  ",
-): readonly string[] {
-  if (restoration === undefined) return [];
-  const place = restoration.lacksContext ? " against its cluster" : "";
-  return [
-    `${indent}No file can keep the live ${subject}. To restore it, run this${place} after the apply:`,
-    `${indent}  ${restoration.line}`,
-  ].map(sanitizeLine);
+export function describeRestoration({ dispute }: DisputedField, indent = "  "): readonly string[] {
+  if (dispute.restoration === undefined) return [];
+  return [`${indent}${introduceRestoration(dispute)}:`, `${indent}  ${dispute.restoration.line}`].map(sanitizeLine);
 }
 
 /** The choice that is left if no edit can keep their change. It has no steps, so it is no intent. */

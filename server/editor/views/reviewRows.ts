@@ -5,9 +5,16 @@ import { labelChoice, labelIntent, removalLabel } from "../../../shared/intents.
 import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import { buildFieldDiff } from "../../../shared/ownership/wording/buildFieldDiff.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
-import { keepChoice, type ReviewChoice, type ReviewRow, removeChoice } from "../../../shared/protocol/review.ts";
+import {
+  keepChoice,
+  type Restoration,
+  type ReviewChoice,
+  type ReviewRow,
+  removeChoice,
+} from "../../../shared/protocol/review.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import { introduceRestoration } from "../../applyPlan/queries/public.ts";
 import type {
   LocatedUnownedField,
   ReviewedDispute,
@@ -72,6 +79,7 @@ function toChangeRow(lead: ReviewedDispute, partners: readonly ReviewedDispute[]
     remarks: listRowRemarks(members, "choices"),
     guide: dispute.chosen === undefined ? finding.guide : undefined,
     obstacles: dispute.chosen === undefined ? [...new Set(members.flatMap(listObstacles))] : [],
+    restorations: members.flatMap(listRestorations),
     isContested: true,
     needsChoice:
       members.some((member) => member.finding.severity === "error") &&
@@ -122,6 +130,13 @@ function listObstacles({ finding }: ReviewedDispute): readonly string[] {
       .map(([intent, reason]) => `${labelIntent(intent)}: ${reason}`),
     ...(removalObstacle === undefined ? [] : [`${removalLabel}: ${removalObstacle}`]),
   ];
+}
+
+function listRestorations({ finding: { dispute } }: ReviewedDispute): readonly Restoration[] {
+  const { restoration, chosen } = dispute;
+  // Leaving the field to its manager keeps their change in this cluster.
+  if (restoration === undefined || chosen === "leave") return [];
+  return [{ text: toSanitizedLine(introduceRestoration(dispute)), line: restoration.line }];
 }
 
 function toNoticeRow(notice: ReviewNotice): ReviewRow {

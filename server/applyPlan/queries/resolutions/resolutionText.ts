@@ -19,6 +19,12 @@ import type { Consequence } from "../../../checks/rules/public.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution } from "../../types/resolutions.ts";
 
+/** Introduces the command that restores a live value which no file can keep. */
+export function introduceRestoration({ restoration, subject }: DisputeReport): string {
+  const place = restoration?.lacksContext ? " against its cluster" : "";
+  return `No file can keep the live ${subject}. To restore it, run this${place} after the apply`;
+}
+
 /** Such as "Keep mine: apply once with --force-conflicts; the live value is lost". */
 export function composeResolutionTitle(resolution: Resolution): string {
   const { intent, isRemoval, editTexts, commands, options } = resolution;

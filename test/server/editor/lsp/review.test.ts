@@ -37,6 +37,23 @@ async function openContested(files: Readonly<Record<string, string>>) {
   return { ...workspace, workspace, uri, diagnostics };
 }
 
+test("a change that no file can keep has its restoring patch in the review, apart from the steps", async () => {
+  const live = { "live/web.json": printLive("kubectl-edit") };
+  const listRestorations = async (text: string) => {
+    const { editor, uri } = await openContested({ ...config, ...live, "web.yaml": text });
+    const { rows, steps } = await chooseInReview(editor, { uri }, { replicas: "keep-mine" });
+    expect(JSON.stringify(steps)).not.toContain("kubectl patch");
+    return rows.flatMap(({ restorations = [] }) => restorations);
+  };
+  expect(await listRestorations(manifest)).toEqual([]);
+  expect(await listRestorations(`# This file is generated. DO NOT EDIT\n${manifest}`)).toEqual([
+    {
+      text: expect.stringContaining("after the apply"),
+      line: expect.stringContaining('{"op":"replace","path":"/spec/replicas","value":5}'),
+    },
+  ]);
+});
+
 test("the squiggle, the lens, the hover and the quick fixes have the same resolutions", async () => {
   const { workspace, editor, uri, diagnostics } = await openContested(plainFiles);
   expect(diagnostics.map(({ message }) => message)).toEqual(["Apply will fail: the HPA sets replicas to 5"]);
