@@ -52,9 +52,9 @@ async function install(text: string, disturbance: string) {
     ...release,
     check: () => release.runOnChart(`check --read-release ${flags}`),
     /** Chooses a quick fix in patches.yaml. */
-    async fix(title: string): Promise<void> {
+    async fix(id: string): Promise<void> {
       const { fixes } = await release.openInEditor(patchesFile);
-      const fix = fixes.find((candidate) => candidate.title.startsWith(title));
+      const fix = fixes.find((candidate) => candidate.id === id);
       expect(fix, fixes.map((other) => other.title).join()).toBeDefined();
       release.write(patchesFile, applyEdits(release.read(patchesFile), editsOf(fix)));
     },
@@ -143,7 +143,7 @@ describe("a new first item", () => {
     expect((await release.openInEditor("prod.yaml")).findings).toMatchObject([
       { code: "build-fails", related: [{ uri: expect.stringContaining(patchesFile) }] },
     ]);
-    await release.fix("Point the patch");
+    await release.fix("repoint-patch");
     await release.upgrade(`${flags} --force-conflicts`);
     expect(await release.shell(readRules)).toBe("secrets=get;configmaps=get delete;");
   });
@@ -155,7 +155,7 @@ describe("a new first item", () => {
     await release.pack({ "all.yaml": printRole("secrets", "configmaps") });
     expect((await release.check()).stdout).toContain("This patch now changes another item of Role queue");
     expect((await release.runOnChart(`resolve --yes --read-release ${flags}`)).code).toBe(1);
-    await release.fix("Point the patch");
+    await release.fix("repoint-patch");
     await release.upgrade(`${flags} --force-conflicts`);
     expect(await release.shell(readRules)).toBe("secrets=get;configmaps=get delete;");
   });
@@ -177,7 +177,7 @@ describe("a change that the patch hides", () => {
       lensTitles: ["Upgrade of queue: no change, 1 patch warning"],
       units: [{ icon: "warning", description: expect.stringContaining("1 patch warning") }],
     });
-    await release.fix("Keep the patch");
+    await release.fix("keep-patch");
     expect(await release.check()).toMatchObject(clean);
   });
 
@@ -186,30 +186,64 @@ describe("a change that the patch hides", () => {
     // The editor's test release has the chart as a dependency.
     release.write("prod.yaml", "tls: true\nqueue: {tls: true}\n");
     expect((await release.check()).stdout).toContain("what your values set there does not arrive");
-    await release.fix("Drop the patch");
+    await release.fix("drop-patch");
     await release.upgrade(`${flags} --force-conflicts`);
     expect(await release.shell("kubectl get configmap web -o jsonpath={.data}")).toContain("tls: true");
   });
 });
 
-test("a text that 0.9.0 pinned names its kept line, and takes a new value by a merge", { timeout }, async () => {
+const printText = (workers: string, retry: number): string =>
+  `[server]\nworkers = ${workers}\nport = 2525\n[queue]\npath = /data\nretry = ${retry}\n`;
+const readText = "kubectl get configmap relay -o jsonpath={.data.*}";
+
+/** A release with a text that 0.9.0 pinned, and in whose values the user has changed another line of it since. */
+async function installPinnedText(disturbance: string) {
   const sample = readFileSync(path.join(import.meta.dirname, "../data/formatV1/patches-08a14e37.yaml"), "utf8");
-  const printText = (workers: string, retry: number): string =>
-    `[server]\nworkers = ${workers}\nport = 2525\n[queue]\npath = /data\nretry = ${retry}\n`;
   const text = printText("{{ default 2 .Values.workers }}", 5).replace(/^(?=.)/gm, "    ");
   const release = await installPatchedBefore(
     `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: relay\ndata:\n  relay.ini: |\n${text}`,
-    `kubectl patch configmap relay --field-manager=helm -p '${JSON.stringify({ data: { "relay.ini": printText("2", 50) } })}'`,
+    disturbance,
     sample.slice(emptyPostRendererPatches.length),
   );
   release.write("prod.yaml", "workers: 8\nqueue: {workers: 8}\n");
+  return release;
+}
+
+const editRetry = (manager: string): string =>
+  `kubectl patch configmap relay --field-manager=${manager} -p '${JSON.stringify({ data: { "relay.ini": printText("2", 50) } })}'`;
+
+test("resolve merges a new value into a text that 0.9.0 pinned", { timeout }, async () => {
+  const release = await installPinnedText("true");
+  const { code, stdout, stderr } = await release.runOnChart(`resolve --read-release ${flags} --write`);
+  expect(code, stdout + stderr).toBe(0);
+  expect(stdout).toContain("The apply will then succeed");
+  await release.upgrade(flags);
+  expect(await release.shell(readText)).toBe(printText("8", 50));
+  expect(await release.check()).toMatchObject(clean);
+});
+
+test("resolve promises nothing for a merged text that the hotfix's manager still shares", { timeout }, async () => {
+  const release = await installPinnedText(editRetry("kubectl-patch"));
+  const resolve = `resolve --read-release ${flags} --write`;
+  const { code, stdout } = await release.runOnChart(resolve);
+  expect(code).toBe(1);
+  expect(stdout).toContain("Run resolve again");
+  expect(stdout).not.toContain("succeed");
+  await expect(release.upgrade(flags)).rejects.toThrow("conflict");
+  await release.followSteps((await release.runOnChart(`${resolve} --choose relay.ini=keep-mine`)).stdout);
+  await release.upgrade(flags);
+  expect(await release.shell(readText)).toBe(printText("8", 50));
+});
+
+test("a text that 0.9.0 pinned names its kept line, and takes a new value by a merge", { timeout }, async () => {
+  const release = await installPinnedText(editRetry("helm"));
   const { findings } = JSON.parse((await release.runOnChart(`check -o json --read-release ${flags}`)).stdout);
   expect(findings).toContainEqual(
     expect.objectContaining({ code: "stale-patch", message: expect.stringContaining('loses "retry = 50"') }),
   );
-  await release.fix("Merge");
+  await release.fix("merge-patch");
   await release.upgrade(`${flags} --force-conflicts`);
-  expect(await release.shell("kubectl get configmap relay -o jsonpath={.data.*}")).toBe(printText("8", 50));
+  expect(await release.shell(readText)).toBe(printText("8", 50));
   expect(await release.check()).toMatchObject(clean);
 });
 
@@ -217,7 +251,7 @@ test("a patch whose object is renamed matches nothing", { timeout }, async () =>
   const release = await installPatched(printSettings("web"), editLevel, "app.yaml");
   await release.pack({ "all.yaml": printSettings("web-settings") });
   expect((await release.check()).stdout).toContain("This patch matches nothing: the chart renders no ConfigMap web");
-  await release.fix("Drop the patch");
+  await release.fix("drop-patch");
   expect((await release.check()).stdout).not.toContain("This patch");
 });
 

@@ -25,6 +25,8 @@ import type { Approved, EditPolicy } from "./change.ts";
 export interface ResolutionRequest {
   /** If dry runs are sent at all, each object reports that of its resolved version. */
   readonly verifiesResult?: true;
+  /** Whether the recipe also merges a change of the chart or the values into a patch that pins a whole text. */
+  readonly mergesPatches?: true;
   /**
    * Which resolutions to simulate. `all` means every resolution of each field. `needed` means only the resolutions that
    * the advice mentions or that are chosen.
@@ -142,5 +144,7 @@ export type Recipe =
       readonly kind: "tried";
       /** Whether the server is known to accept every object that the steps bear on, and no error remains in them. */
       readonly isAccepted: boolean;
+      /** Set if the edits merge a change into a pinned text, which no field's choice asks for. */
+      readonly mergesPatch?: true;
     })
   | { readonly kind: "failed"; readonly reason: string };

@@ -142,6 +142,7 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
       tries,
       choose,
       verifiesResult: true,
+      mergesPatches: true,
       sharesEdits: output === "text",
       commandFolder: environment.cwd,
     },

@@ -77,16 +77,22 @@ export function printNextSteps(
   finalCommand: FinalCommand | undefined,
 ): string {
   const { fields, openFields, preview, problem, verdict, deferral } = result;
+  const hasSteps = fields.length + verdict.leftOutFields.length + preview.files.length > 0;
   const lines: string[] = [];
+  if (problem === undefined && listMergingRecipes(run).length > 0)
+    lines.push(
+      "A patch hides a change of the chart or of your values. The edit merges it in, and keeps the patch's lines",
+    );
   if (written !== undefined && written.files.length > 0)
     lines.push(`Changed ${formatList(written.files.map(run.getFileName), 5)}`);
   if (problem !== undefined) lines.push(`These choices do not work together: ${problem}`);
-  else if (fields.length + verdict.leftOutFields.length === 0) lines.push(describeRunWithoutChoices(run, verdict));
+  else if (!hasSteps) lines.push(describeRunWithoutChoices(run, verdict));
   else {
     lines.push("Next:", ...describeNextSteps(run, result, written).map((step, index) => `  ${index + 1}. ${step}`));
     lines.push(...describeJoinedCommands(result, written));
     const isDecided = openFields.length + verdict.leftOutFields.length + verdict.otherErrorCount === 0;
-    if (isDecided && !(verdict.succeeds && deferral)) lines.push(describeApplyAfterSteps(run, verdict));
+    if (isDecided && !(verdict.succeeds && deferral) && !needsAnotherRun(run, result))
+      lines.push(describeApplyAfterSteps(run, verdict));
     if (deferral !== undefined) lines.push(describeDeferral(deferral, preview));
   }
   const undoLines = written?.commands.flatMap(({ undoLine }) => undoLine ?? []).toReversed() ?? [];
@@ -97,8 +103,7 @@ export function printNextSteps(
     );
   if (written === undefined && printsPatchesInline(result) && preview.commands.some(({ patch }) => patch?.undoBody))
     lines.push("To be able to undo a patch, add --write before you run it");
-  const hasSteps = fields.length + verdict.leftOutFields.length > 0;
-  if (finalCommand !== undefined && (hasSteps || verdict.isResolved)) {
+  if (finalCommand !== undefined && (hasSteps || verdict.isResolved) && !needsAnotherRun(run, result)) {
     const heading = hasSteps ? "The command for the apply" : "Your command needs no change";
     lines.push(
       `${heading}${finalCommand.hasHiddenValues ? " (fill in the hidden values)" : ""}:`,
@@ -108,10 +113,26 @@ export function printNextSteps(
   return `${[...lines, ...describeRemainingLoss(run)].map(sanitizeLine).join("\n")}\n`;
 }
 
-/** The commands without a context must each run against their own cluster, so they are never joined. */
-function describeJoinedCommands({ preview }: CombinedResult, written: WrittenResult | undefined): readonly string[] {
-  const lines = written?.commands.map(({ line }) => line) ?? [];
-  if (lines.length < 2 || preview.commands.some(({ lacksContext }) => lacksContext)) return [];
+function listMergingRecipes({ plans }: PlanRun): readonly { readonly isAccepted: boolean }[] {
+  return plans.flatMap(({ recipe }) => (recipe?.kind === "tried" && recipe.mergesPatch ? recipe : []));
+}
+
+/** A merged text conflicts if another manager still shares it. That conflict has choices only once the edit is saved. */
+function needsAnotherRun(run: PlanRun, { openFields, verdict }: CombinedResult): boolean {
+  return (
+    openFields.length + verdict.otherErrorCount === 0 && listMergingRecipes(run).some(({ isAccepted }) => !isAccepted)
+  );
+}
+
+/**
+ * Joins the commands if the steps show all of them. Those without a context must each run against their own cluster, so
+ * they are never joined.
+ */
+function describeJoinedCommands(result: CombinedResult, written: WrittenResult | undefined): readonly string[] {
+  const { commands } = result.preview;
+  const areShown = printsPatchesInline(result) || !commands.some(needsPatchFile);
+  const lines = (written?.commands ?? (areShown ? commands : [])).map(({ line }) => line);
+  if (lines.length < 2 || commands.some(({ lacksContext }) => lacksContext)) return [];
   return [`To run the ${lines.length} commands at once:`, `  ${getShellSyntax().joinSteps(lines)}`];
 }
 
@@ -146,12 +167,14 @@ function describeNextSteps(
   if (otherErrorCount > 0)
     steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
   if (suppressedConflict !== undefined) steps.push(describeSuppressedStep(suppressedConflict));
-  const namesApply = !isBlocked || preview.options.length > 0;
+  const runsAgain = needsAnotherRun(run, result);
+  const namesApply = !runsAgain && (!isBlocked || preview.options.length > 0);
   const remainingSteps = listRemainingSteps(preview, commandLines ?? []);
   const gitOpsSteps = namesApply ? listGitOpsSteps(run, fields, preview) : [];
   const shownSteps = remainingSteps.filter(({ kind }) => kind !== "apply" || (namesApply && gitOpsSteps.length === 0));
   const stepGroups = [...groupBy(shownSteps, (step) => describeStep(step, 1)).values()];
-  return [...steps, ...stepGroups.map((group) => describeStep(group[0], group.length)), ...gitOpsSteps];
+  steps.push(...stepGroups.map((group) => describeStep(group[0], group.length)), ...gitOpsSteps);
+  return runsAgain ? [...steps, "Run resolve again before you apply, since the merged text may conflict"] : steps;
 }
 
 /** `count` is the number of steps with these words, such as one patch for each of several objects. */

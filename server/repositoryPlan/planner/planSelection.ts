@@ -29,7 +29,7 @@ import type {
   RuleSettings,
   SessionOptions,
 } from "../../applyPlan/types/public.ts";
-import { buildFails } from "../../checks/rules/public.ts";
+import { buildFails, stalePatch } from "../../checks/rules/public.ts";
 import { isFullyTraced, type RenderedUnit, type Workspace } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
@@ -233,7 +233,9 @@ async function renderAndPlan(
       const isIgnored = ({ severity, isDisputed }: PlanFinding): boolean =>
         options.ignoresHints === true && renderedUnit.release !== undefined && severity === "hint" && !isDisputed;
       const findings = listFindings([untracedPlan]).filter((finding) => !isIgnored(finding));
-      const needsTrials = resolutions !== undefined && findings.some(({ isDisputed }) => isDisputed);
+      const needsTrials =
+        resolutions !== undefined &&
+        findings.some(({ isDisputed, code }) => isDisputed || (resolutions.mergesPatches && code === stalePatch.code));
       const { links } = untracedPlan;
       // Most upgrades drop a key of a ConfigMap. If another unit needs it, the plan points at the ConfigMap's template.
       const hasLinksToLocate =

@@ -53,6 +53,8 @@ export function dropPatch(written: WrittenEntry, fields?: readonly OverriddenFie
   );
 }
 
+export const mergeFixId = "merge-patch";
+
 /** Writes the chart's new lines into a patch that pins a whole text. Empty unless its own lines can be told from them. */
 export function mergeIntoPatch(written: WrittenEntry): readonly TextFix[] {
   const { text, entry } = written;
@@ -62,7 +64,7 @@ export function mergeIntoPatch(written: WrittenEntry): readonly TextFix[] {
     isTest(operation) ? operation : withEntry(asMap(operation), "value", merged),
   );
   const edited = writeOperations(written, operations);
-  return toTextFix("merge-patch", "Merge the change into the patch", text, edited && recordDigest(edited, entry));
+  return toTextFix(mergeFixId, "Merge the change into the patch", text, edited && recordDigest(edited, entry));
 }
 
 function removeEntry(text: string, index: number): string | undefined {

@@ -200,7 +200,9 @@ function findHiddenChange(rendering: Rendering, written: WrittenEntry): readonly
     const fields = selected.map(({ field }) => field);
     const merges = mergeIntoPatch(written);
     const remedy =
-      merges.length > 0 ? "merge the change into the patch with the quick fix" : "write the change into the patch";
+      merges.length > 0
+        ? "merge the change into the patch with resolve or the quick fix"
+        : "write the change into the patch";
     return {
       detail: `This patch overrides ${formatList(names)}, so ${subject}`,
       advice: `To have both, ${remedy}. ${warnOfDropping(written, fields)}`,

@@ -19,6 +19,7 @@ import type { PlanOptions } from "../../types/planOptions.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
 import { buildDiffsByFinding } from "./findingDiffs.ts";
 import { createJointTrialFinder } from "./jointTrials.ts";
+import { findPatchMerges } from "./patchMerges.ts";
 import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 import { shortenCommands } from "./shortCommands.ts";
 
@@ -39,16 +40,17 @@ export async function resolveUnit(
 ): Promise<ResolvedUnit> {
   const findings = scopes.flatMap(({ objects }) => objects.flatMap((object) => object.findings));
   const disputeCount = findings.filter(({ isDisputed }) => isDisputed).length;
-  if (disputeCount === 0) return { complete: (object) => object, recipe: undefined };
+  const merges = request.mergesPatches ? await findPatchMerges(scopes) : undefined;
+  if (disputeCount === 0 && merges === undefined) return { complete: (object) => object, recipe: undefined };
   const objects = listUnitObjects(scopes);
   const diffsByFinding = buildDiffsByFinding(objects);
   const resolved = request.admits?.(unitId, disputeCount) === false ? [] : await resolveDisputes(objects, request);
   const completedFindings = new Map(resolved.map(({ target, finding }) => [target.finding, finding]));
   const trial =
-    completedFindings.size === 0
+    completedFindings.size === 0 && merges === undefined
       ? undefined
-      : await tryChoices(objects, listChoices(resolved), true, noChange, request.verifiesResult && onDryRun);
-  const recipe = trial && (await toRecipe(objects, trial, request.commandFolder));
+      : await tryChoices(objects, listChoices(resolved), true, merges ?? noChange, request.verifiesResult && onDryRun);
+  const recipe = trial && (await toRecipe(objects, trial, request.commandFolder, merges !== undefined));
   return {
     complete(object) {
       const verified = trial && "dryRuns" in trial ? trial.dryRuns.get(object) : undefined;
@@ -117,8 +119,12 @@ async function toRecipe(
   objects: readonly UnitObject[],
   trial: Trial | SimulationFailure,
   commandFolder: string | undefined,
+  mergesPatch: boolean,
 ): Promise<Recipe> {
-  return "failure" in trial
-    ? { kind: "failed", reason: trial.failure }
-    : { kind: "tried", ...(await shortenCommands(objects, trial, commandFolder)), isAccepted: trial.isAccepted };
+  if ("failure" in trial) return { kind: "failed", reason: trial.failure };
+  const preview = await shortenCommands(objects, trial, commandFolder);
+  const recipe = { kind: "tried", ...preview, isAccepted: trial.isAccepted } as const;
+  return mergesPatch
+    ? { ...recipe, mergesPatch, editTexts: ["merge the change into the patch", ...preview.editTexts] }
+    : recipe;
 }

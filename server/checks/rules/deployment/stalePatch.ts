@@ -16,8 +16,8 @@ import type { UnitRule } from "../rule.ts";
  * While the post-renderer's file is closed, the editor shows the finding at the top of the release's values files and
  * templates.
  *
- * What to do: to have both changes of a text, merge the new one into the patch with the quick fix. The other quick fixes
- * keep the patch as it is, point it at its item again, or drop it. The next upgrade then undoes what the patch has
- * kept, without a further warning, so the finding names those lines.
+ * What to do: to have both changes of a text, merge the new one into the patch with `resolve` or the quick fix. The
+ * other quick fixes keep the patch as it is, point it at its item again, or drop it. The next upgrade then undoes what
+ * the patch has kept, without a further warning, so the finding names those lines.
  */
 export const stalePatch: UnitRule = { code: "stale-patch", severity: "warning" };
