@@ -46,7 +46,7 @@ function editFile(
   return edits;
 }
 
-/** Whether the choice has said that the sources no longer decide the list or map around its field. */
+/** Whether the choice has said that the sources no longer decide the list around its field, or conflict there. */
 function announcesOverride({ resolution }: Choice, { place }: Cell): boolean {
   return resolution.overridesBase === true || (place.isAtomic && resolution.laterEdit !== "arrives");
 }
@@ -115,10 +115,7 @@ export async function playSourceEdits(
   options: readonly string[],
 ): Promise<LaterEdits> {
   const { history, id, folder } = site;
-  const announcesConflict = ({ resolution }: Choice): boolean =>
-    resolution.nextApply !== "holds" || resolution.laterEdit === "conflicts";
-  if (history.layout === "plain" || next.error !== undefined || choices.some(announcesConflict))
-    return { failures: [], judgedCount: 0 };
+  if (history.layout === "plain" || next.error !== undefined) return { failures: [], judgedCount: 0 };
   const files = readFolder(folder);
   const resolved = listTouchedCells(history).flatMap((cell) =>
     choices.filter(({ field }) => isInField(cell, field, id)).map((choice) => ({ cell, choice })),
