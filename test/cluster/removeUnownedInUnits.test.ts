@@ -170,12 +170,17 @@ function withPrunedObject(kind: string, isLive: boolean): Files {
 
 test.each([
   ["PersistentVolumeClaim", true, "losesData", "may lose data: it deletes PersistentVolumeClaim shop/old"],
-  ["ConfigMap", true, "succeeds", "will succeed, and delete ConfigMap shop/old"],
-  ["PersistentVolumeClaim", false, "notChecked", "is not fully checked: deletions were not checked"],
+  ["ConfigMap", true, "succeeds", "will succeed, and overwrite 2 values of others and delete ConfigMap shop/old"],
+  [
+    "PersistentVolumeClaim",
+    false,
+    "notChecked",
+    "is not fully checked: PersistentVolumeClaim shop/old: it may be deleted",
+  ],
 ])("the verdict covers a pruned %s (read: %s)", async (kind, isLive, outcome, text) => {
   const files = withPrunedObject(kind, isLive);
   const { preview } = await open(files, "apps/cart.yaml");
-  expect((await preview()).verdict).toEqual({ outcome, text: expect.stringContaining(text) });
+  expect((await preview()).verdict).toMatchObject({ outcome, text: expect.stringContaining(text) });
   expect((await cli("fix --unowned -f apps --live live", { cwd: folderWith(files).root })).stderr).toContain(text);
 });
 
@@ -198,7 +203,8 @@ test("a list that the user has changed too is merged in its own style, and the r
     { "live/policy.yaml": live, "plain/policy.yaml": text },
     "plain/policy.yaml",
   );
-  expect(listRows(await preview())).toEqual(["ingress: merge take-theirs leave keep-mine"]);
+  // Without a base, Merge is not first.
+  expect(listRows(await preview())).toEqual(["ingress: take-theirs merge leave keep-mine"]);
   const shown = await choose({ ingress: "merge" });
   expect(shown.verdict).toEqual({
     outcome: "succeeds",

@@ -8,7 +8,7 @@ import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
 import { describeOptionStep, type OptionText } from "../../../checks/resolutions/public.ts";
 import { getVerdict } from "../../plan/applyVerdict.ts";
-import { isUnitFailure, listReasonsNotChecked, listSkippedInputs } from "../../plan/summary.ts";
+import { isUnitFailure, listSkippedInputs } from "../../plan/summary.ts";
 import { describeSummary, describeUnexpectedVerdict, listHarms } from "../../plan/verdicts.ts";
 import type { Change } from "../../types/change.ts";
 import type { Plan } from "../../types/plan.ts";
@@ -46,6 +46,12 @@ export function describeObstacles(subject: string, obstacles: Obstacles): Verdic
     : { outcome: "notChecked", text: `${subject} is not fully checked: ${doubts[0]}` };
 }
 
+/** An object's reason may speak of "it", so the object is named. */
+function describeUncheckedObject({ objects }: Plan): string | undefined {
+  const unchecked = objects.find(({ action }) => action === "notChecked");
+  return unchecked?.notChecked && `${formatObjectKey(unchecked.object)}: ${unchecked.notChecked.reason}`;
+}
+
 /** States the verdict for a plan. No other function may say that an apply "will succeed". */
 export function describePlan(subject: string, plan: Plan, options: readonly OptionText[]): VerdictAfterEdits {
   const summary = getVerdict([plan]);
@@ -56,7 +62,7 @@ export function describePlan(subject: string, plan: Plan, options: readonly Opti
   }
   const isSuccessKnown = summary.counts.notChecked > 0 ? summary.doubtCount === 0 : summary.isConclusive;
   if (!isSuccessKnown) {
-    const reason = listReasonsNotChecked([plan])[0] ?? listSkippedInputs(plan)[0]?.reason ?? describeSummary(summary);
+    const reason = describeUncheckedObject(plan) ?? listSkippedInputs(plan)[0]?.reason ?? describeSummary(summary);
     return { outcome: "notChecked", text: `${subject} is not fully checked: ${reason}` };
   }
   const deletedNames = plan.objects
