@@ -183,24 +183,33 @@ test.each([
   await kubectl("set env deploy/web DEBUG=1 TRACE=on");
   await kubectl("annotate deploy/web ticket=OPS-1");
   await kubectl("scale deploy/web --replicas=4");
-  const readState = (): Promise<string> => kubectl("get deploy/web -o jsonpath={.spec}{.metadata.annotations.ticket}");
+  // kustomize puts a patch's variables before those of the base.
+  const movesVariables = edited === inOverlay.edited;
+  async function readState(): Promise<unknown> {
+    const { metadata, spec } = JSON.parse(await kubectl("get deploy/web -o json"));
+    const variables: { name: string }[] = spec.template.spec.containers[0].env;
+    if (movesVariables) variables.sort((a, b) => a.name.localeCompare(b.name));
+    return { spec, ticket: metadata.annotations.ticket };
+  }
   const state = await readState();
 
   const preview = await fix(`${inputs} --keep-live`);
   expect(preview, preview.stderr).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\+.*1\.10/m) });
   expect(preview.stderr.match(/^keep /gm)).toHaveLength(5);
-  expect(preview.stdout + preview.stderr).not.toMatch(/planted|warning/);
+  expect(preview.stdout + preview.stderr).not.toContain("planted");
+  const restart = "warning: the edit also changes the order of containers[app].env, which restarts the pods";
+  expect(preview.stderr.match(/warning.*/g) ?? []).toEqual(movesVariables ? [restart, restart] : []);
   expect(listEditedFiles()).toEqual([]);
   expect(await fix(`${inputs} --keep-live --write`)).toMatchObject({ code: 0, stdout: preview.stdout });
   expect(listEditedFiles()).toEqual([edited]);
 
   for (const _ of [1, 2]) {
     await deploy();
-    expect(await readState()).toBe(state);
+    expect(await readState()).toEqual(state);
   }
   await kubectl("delete deploy/web");
   await deploy();
-  expect(await readState()).toBe(state);
+  expect(await readState()).toEqual(state);
 });
 
 test("an uncommitted edit of the same field in an overlay is kept, unless the field is named", async () => {

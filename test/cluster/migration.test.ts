@@ -203,7 +203,7 @@ describe("other tools", () => {
     const move = await predictMigrationOf(manifest, "kustomize-controller");
     expect(move.removedFields.map(({ path }) => printPath(path))).toEqual([".data.gone", ".data.more"]);
     const before = recordsIn(await readLive(cluster, manifest));
-    const { migrate, undo } = userOf(manifest, "kustomize-controller");
+    const { migrate, undo } = userOf(manifest, "kustomize-controller", /^note: the last applied version is not known/);
     expect(await migrate()).toEqual([expect.stringMatching(/^# Flux migrates its objects/)]);
     const { root } = folderWith({});
     await programsIn(root, cluster, inject("deployers")).must("flux", ["apps", "flux-system"], {

@@ -224,7 +224,7 @@ export const run: () => Promise<void> = suite({
 
   "a unit of several objects opens the multi-file diff, with creations and deletions": async () => {
     await open("orders/kustomization.yaml");
-    await openPreview("1 to delete", "Apply would delete it");
+    await openPreview("Data loss: PVC shop/orders", "Apply would delete it");
     await showsInPreview("Apply would create it");
     await shows(titleButton("Next Apply Conflict"), "");
     await pictures("preview-unit");
