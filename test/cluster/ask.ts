@@ -14,7 +14,6 @@ import { predictMigration } from "../../shared/ownership/consequences/migration.
 import { type Prediction, predict } from "../../shared/ownership/prediction/predict.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
-import { leaveToThem, remove, takeTheirs } from "../support/intentLabels.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { editsOf, findApplyLine, listMenu, listOptions } from "../support/menu.ts";
 import { listSnapshots } from "../support/plans.ts";
@@ -184,8 +183,9 @@ export async function leavingFix(editor: LspClient, shown: Shown): Promise<CodeA
   const [first] = shown.diagnostics.filter(({ code }) => code === "apply-conflict");
   if (first === undefined) throw new Error("no conflict is shown");
   const fixes = await editor.fixes(shown.uri, first.range, [first]);
-  const ways = [new RegExp(`^(?:${leaveToThem}:|${remove} (?!all ))`), new RegExp(`^${takeTheirs}: `)];
-  const fix = ways.flatMap((way) => fixes.find(({ title, disabled }) => !disabled && way.test(title)) ?? [])[0];
+  const [fix] = ["leave", "take-theirs"].flatMap((intent) =>
+    fixes.filter(({ data, disabled }) => !disabled && data?.intent === intent),
+  );
   if (fix === undefined) throw new Error(`no such fix among: ${fixes.map(({ title }) => title).join(" | ")}`);
   return fix;
 }

@@ -8,7 +8,7 @@ import type { CodeAction } from "vscode-languageserver";
 import type { Intent } from "../../shared/intents.ts";
 import { type ResolvedField, resolveFieldRequest } from "../../shared/protocol/review.ts";
 import type { LspClient } from "../support/lspClient.ts";
-import { clickResolution } from "../support/review.ts";
+import { applyFileEdits, clickResolution } from "../support/review.ts";
 import { show } from "./ask.ts";
 import { createProject } from "./choosingProject.ts";
 import { startLanguageServer } from "./languageServer.ts";
@@ -48,6 +48,10 @@ async function listFixes(method: "client-side" | "server-side", manifest: string
   await project.kubectl(`apply -f web.yaml --server-side=${method === "server-side"}`);
   await project.kubectl(change);
   const { uri } = await show(editor, text);
+  return { project, uri, text, ...(await listFixesAt(uri, text, place)) };
+}
+
+async function listFixesAt(uri: string, text: string, place: string) {
   const linesBefore = text.slice(0, text.indexOf(place)).split("\n");
   const caret = { line: linesBefore.length - 1, character: linesBefore.at(-1)?.length ?? 0 };
   const actions = await editor.fixes(uri, { start: caret, end: caret }, await editor.diagnostics(uri));
@@ -101,6 +105,35 @@ test("after a program has added to an atomic list, Take theirs says that the nex
   // The list would start unticked.
   expect(actions.map(({ data }) => data?.fix)).not.toContain("remove-unowned");
 });
+
+test.each(["012", "021", "102", "120", "201", "210"])(
+  "the commands of three fixes in a row free all three fields in the order %s",
+  async (order) => {
+    const opened = await listFixes(
+      "server-side",
+      printWeb(
+        "env:\n          - {name: A, value: oldA}\n          - {name: B, value: oldB}\n          - {name: C, value: oldC}",
+      ),
+      "set env deploy/web A=newA B=newB C=newC",
+      "oldA",
+    );
+    const { project, uri } = opened;
+    let { text } = opened;
+    const lines: (string | undefined)[] = [];
+    for (const place of ["oldA", "oldB", "oldC"]) {
+      const { command } = (await listFixesAt(uri, text, place)).find("take-theirs");
+      const resolved: ResolvedField = await editor.connection.sendRequest(resolveFieldRequest, command?.arguments?.[0]);
+      text = applyFileEdits(resolved.files[0] ?? expect.unreachable("no edit"));
+      lines.push(resolved.line ?? expect.unreachable("no command"));
+      await editor.change(uri, text);
+    }
+    // A command that another has overtaken may refuse to run, which undoes nothing.
+    for (const index of order) await project.runCommand(`${lines[Number(index)]} || true`);
+    project.write("web.yaml", text.replaceAll("new", "next"));
+    await project.kubectl("apply --server-side -f web.yaml");
+    expect(await project.kubectl("get deploy/web -o jsonpath={.spec..env[*].value}")).toBe("nextA nextB nextC");
+  },
+);
 
 test("Take theirs opens the review if the apply then loses another port", async () => {
   const { find } = await listFixes(

@@ -200,7 +200,7 @@ test.each(sampleInShortRun("decorated manifests", [...draws.entries()], 8))(
 
 test.each(damagedTexts.map((scenario, index) => ({ ...scenario, index })))(
   "$name",
-  async ({ manifest, isClientSide = false, changes, line, title, edit, index }) => {
+  async ({ manifest, isClientSide = false, changes, line, action: wanted, refusal, edit, index }) => {
     const header = `# field-manager: ci\n# apply-with: ${isClientSide ? "client-side" : "server-side"}\n`;
     const text = header + manifest.replace("NAME", `damaged-${index}`);
     await playChanges(JSON.stringify(read(text)), isClientSide, "injector", changes);
@@ -211,7 +211,9 @@ test.each(damagedTexts.map((scenario, index) => ({ ...scenario, index })))(
     const caret = { line: lineIndex, character: lines[lineIndex]?.indexOf(line) ?? 0 };
     const actions = await editor.fixes(uri, { start: caret, end: caret }, []);
     const action =
-      actions.find((one) => title.test(one.title)) ?? expect.unreachable(actions.map((one) => one.title).join("\n"));
+      actions.find(({ data }) => data?.intent === wanted.intent && data?.fix === wanted.fix) ??
+      expect.unreachable(actions.map((one) => one.title).join("\n"));
+    if (refusal !== undefined) expect(action.title).toContain(refusal);
     expect(await click(editor, uri, action)).toBe(edit && text.replace(...edit));
     await editor.close(uri);
   },

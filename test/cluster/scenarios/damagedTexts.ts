@@ -1,5 +1,7 @@
 /** Manifests on which an edit once changed more than it named, or was refused for a false reason. */
 
+import type { QuickFixData } from "../../../shared/protocol/review.ts";
+
 export interface DamagedText {
   readonly name: string;
   /** Its object is called `NAME`. */
@@ -9,7 +11,10 @@ export interface DamagedText {
   readonly changes: Readonly<Record<string, unknown>>;
   /** A part of the line with the caret. */
   readonly line: string;
-  readonly title: RegExp;
+  /** The quick fix, by its data. */
+  readonly action: QuickFixData;
+  /** Why it is disabled, as its title says. */
+  readonly refusal?: string;
   /** The one replacement that the action makes. Absent if it must be disabled. */
   readonly edit?: readonly [before: string, after: string];
 }
@@ -142,7 +147,7 @@ export const damagedTexts: readonly DamagedText[] = [
     manifest: anchoredImage,
     changes: { [`${web}/image`]: "web:1.5", "/spec/template/spec/initContainers/0/image": "web:1.5" },
     line: "image: *image",
-    title: /^Take theirs/,
+    action: { intent: "take-theirs" },
     edit: ["&image web:1.4", "&image web:1.5"],
   },
   {
@@ -151,7 +156,7 @@ export const damagedTexts: readonly DamagedText[] = [
     isClientSide: true,
     changes: { "/spec/template/spec/initContainers/0/image": "web:1.5" },
     line: "image: &image",
-    title: /^Take theirs/,
+    action: { intent: "take-theirs" },
     edit: [
       "web:1.4\n      containers:\n        - name: web\n          image: *image",
       "web:1.5\n      containers:\n        - name: web\n          image: web:1.4",
@@ -162,7 +167,7 @@ export const damagedTexts: readonly DamagedText[] = [
     manifest: service,
     changes: { "/spec/ports/0/name": "http-web" },
     line: "name: http",
-    title: /^Take theirs/,
+    action: { intent: "take-theirs" },
     edit: ["name: http", "name: http-web"],
   },
   {
@@ -170,7 +175,7 @@ export const damagedTexts: readonly DamagedText[] = [
     manifest: logLevel,
     changes: { "/spec/replicas": 5, [`${web}/env/0/value`]: "debug" },
     line: "replicas",
-    title: /^Remove replicas/,
+    action: { intent: "leave" },
     edit: ["  replicas: 2\n", ""],
   },
   {
@@ -178,7 +183,7 @@ export const damagedTexts: readonly DamagedText[] = [
     manifest: password,
     changes: { [`${web}/args/1`]: "--workers=8" },
     line: "args",
-    title: /^Take theirs/,
+    action: { intent: "take-theirs" },
     edit: ["--workers=2", "--workers=8"],
   },
   {
@@ -186,14 +191,15 @@ export const damagedTexts: readonly DamagedText[] = [
     manifest: password,
     changes: { [`${web}/args/0`]: "--secret=example-4f9a-77c1" },
     line: "args",
-    title: /^Take theirs: the file has a placeholder there/,
+    action: { intent: "take-theirs" },
+    refusal: "the file has a placeholder there",
   },
   {
     name: "a placeholder in a script stays, beside the script's own variables and tags",
     manifest: `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: NAME\ndata:\n  run: |\n    login $USER \${DB_PASSWORD}\n    echo "<b>1</b>"\n`,
     changes: { "/data/run": 'login $USER example-4f9a-77c1\necho "<b>2</b>"\n' },
     line: "run",
-    title: /^Take theirs/,
+    action: { intent: "take-theirs" },
     edit: ["<b>1", "<b>2"],
   },
   {
@@ -201,14 +207,15 @@ export const damagedTexts: readonly DamagedText[] = [
     manifest: `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: NAME\ndata:\n  run: |\n    cd $\${HOME_DIR}\n    sleep 1\n`,
     changes: { "/data/run": `cd \${HOME_DIR}\nsleep 2\n` },
     line: "run",
-    title: /^Take theirs: the file has a placeholder there/,
+    action: { intent: "take-theirs" },
+    refusal: "the file has a placeholder there",
   },
   {
     name: "the removal of all fields keeps the value of a |+ text",
     manifest: banner,
     changes: { "/data/token": "filled", "/data/address": "filled" },
     line: "token",
-    title: /^Remove all/,
+    action: { fix: "remove-unowned" },
     edit: ['  token: ""\n\n  address: ""\n\n', ""],
   },
   ...[false, true].map(
@@ -218,7 +225,8 @@ export const damagedTexts: readonly DamagedText[] = [
       ...(isClientSide && { isClientSide }),
       changes: { [`${web}/readinessProbe/periodSeconds`]: 7 },
       line: "periodSeconds: 5",
-      title: /^Remove \S*periodSeconds: a merge key \(<<\) would bring it back$/,
+      action: { intent: "leave" },
+      refusal: "periodSeconds: a merge key (<<) would bring it back",
     }),
   ),
   {
@@ -227,7 +235,7 @@ export const damagedTexts: readonly DamagedText[] = [
     isClientSide: true,
     changes: { "/spec/ingress/0/ports/1/port": 82 },
     line: "ingress",
-    title: /^Take theirs/,
+    action: { intent: "take-theirs" },
     edit: ["port: 81", "port: 82"],
   },
 ];

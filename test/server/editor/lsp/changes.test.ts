@@ -264,7 +264,7 @@ test("a finding that only the commit has offers its fix", async () => {
     { start: { line: 3, character: 3 }, end: { line: 3, character: 3 } },
     diagnostics,
   );
-  expect(fixes.find(({ title }) => title.startsWith("Change the reference to"))?.edit?.documentChanges).toMatchObject([
+  expect(fixes.find(({ data }) => data?.fix === "nearest-name")?.edit?.documentChanges).toMatchObject([
     { textDocument: { uri: uriOf("wiki/deployment.yaml") }, edits: [{ newText: "wiki-data2" }] },
   ]);
 });

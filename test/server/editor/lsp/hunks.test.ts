@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { CodeLensRequest } from "vscode-languageserver";
 import { stringify } from "yaml";
+import type { Intent } from "../../../../shared/intents.ts";
 import { type LiveValue, liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { reviewCommand } from "../../../../shared/protocol/review.ts";
 import { keepMine, mergeBoth, remove, takeTheirs } from "../../../support/intentLabels.ts";
@@ -88,11 +89,11 @@ async function show(
       .replaceAll("\\", "")
       .replaceAll("&quot;", '"'),
     titles: fixes.map(({ title }) => title),
-    click: async (label: string) =>
+    click: async (intent: Intent) =>
       (
         await clickResolution(
           editor,
-          fixes.find(({ title }) => title.startsWith(label)),
+          fixes.find(({ data }) => data?.intent === intent),
         )
       )?.map(applyFileEdits),
   };
@@ -118,7 +119,7 @@ test("Keep mine names the route that was added by hand", async () => {
   expect(shown.notes).toEqual(["paths:   live also has /webhooks"]);
   expect(shown.hover).toContain('with yours, which removes the path "/webhooks" of shop.example.com');
   expect(shown.titles).toContain(`${keepMine}: the cluster loses /webhooks…`);
-  expect(await click(takeTheirs)).toEqual([print(live)]);
+  expect(await click("take-theirs")).toEqual([print(live)]);
 });
 
 test("Keep mine counts several lost routes, and leaves out the one that the user removed", async () => {
@@ -195,14 +196,14 @@ test("an unknown applier holds back neither the two values nor the edits that ev
     "Compare",
   ]);
   expect(hover).toContain("theirs  db.pool.size=40");
-  expect(await click(mergeBoth)).toEqual([print(create(40, "0.10"))]);
+  expect(await click("merge")).toEqual([print(create(40, "0.10"))]);
 });
 
 test("Take theirs names the line of a text that only they edited", async () => {
   const { lens, hover, click } = await show(editedPool);
   expect(lens.slice(1, 4)).toEqual([takeTheirs, remove, `${keepMine}…`]);
   expect(hover).toContain('Copies the live line 2 ("db.pool.size=40") into your files');
-  expect(await click(takeTheirs)).toEqual([print(editedPool.live)]);
+  expect(await click("take-theirs")).toEqual([print(editedPool.live)]);
 });
 
 test("a line that both edited is not merged", async () => {

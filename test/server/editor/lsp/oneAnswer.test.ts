@@ -13,7 +13,6 @@ import {
   type OwnershipTreeNode,
 } from "../../../../shared/protocol/units.ts";
 import { type EditedRepository, editRepository } from "../../../support/changes.ts";
-import { takeTheirs } from "../../../support/intentLabels.ts";
 import { createPicker } from "../../../support/picker.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
@@ -257,8 +256,8 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
       { fail: /^7: \$\(error\) Conflict with/, update: verdict, unchanged: /^$|not saved$/ }[action],
     );
     const replicas = { start: { line: 6, character: 4 }, end: { line: 6, character: 4 } };
-    const titles = (await editor.fixes(uri, replicas, await editor.diagnostics(uri))).map(({ title }) => title);
-    expect(titles.some((title) => title.startsWith(`${takeTheirs}: `))).toBe(fails(model));
+    const fixes = await editor.fixes(uri, replicas, await editor.diagnostics(uri));
+    expect(fixes.some(({ data, disabled }) => data?.intent === "take-theirs" && !disabled)).toBe(fails(model));
     const rows = units.flatMap(({ children = [] }) => children).filter(({ label }) => label === `Deployment ${name}`);
     expect(rows.map(({ outcome }) => outcome)).toEqual([action]);
     const icon = editor.statuses.get(uri)?.icon;

@@ -51,9 +51,7 @@ test.each([
 ])("a fix repairs the reference that breaks when, in %s, %j becomes %j", async (name, from, to, expected) => {
   const { editor, uri, findings, listFindings } = await type(name, from, to);
   const fixes = await Promise.all(findings.map((finding) => editor.fixes(uri, finding.range, [finding])));
-  const [text = ""] = fixes
-    .flat()
-    .flatMap((fix) => (fix.title.startsWith("Change the reference to") ? editor.edited(uri, fix) : []));
+  const [text = ""] = fixes.flat().flatMap((fix) => (fix.data?.fix === "nearest-name" ? editor.edited(uri, fix) : []));
   expect(text).toContain(expected);
   await editor.change(uri, text);
   await editor.until(listFindings, (found) => found.length === 0);

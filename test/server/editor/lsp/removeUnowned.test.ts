@@ -227,7 +227,8 @@ test("the fix for all fields lists only removals, with the clicked field first a
   const editor = await open(manifest, { connected: [] });
   const line = manifest.split("\n").findIndex((text) => text.includes("256Mi"));
   const actions = await actionsAt(editor, line, "quickfix", undefined, manifest.split("\n")[line]?.indexOf("memory"));
-  const removeAll = actions.find(({ title }) => title === "Remove all fields I don't own (2)…");
+  const removeAll = actions.find(({ data }) => data?.fix === "remove-unowned");
+  expect(removeAll?.title).toBe("Remove all fields I don't own (2)…");
   const shown = await preview(editor, removeAll?.command?.arguments?.[0]);
   expect(shown.removal).toEqual({ tickedCount: 2, rest: undefined });
   expect(shown.rows.map(({ name }) => name)).toEqual([
