@@ -206,7 +206,10 @@ webhooks:
   const { stdout: report } = await run("check");
   expect(report).toMatch(/! .*caBundle/);
   expect(report).not.toMatch(/✗|will fail/);
-  const { steps } = JSON.parse((await run("resolve --choose caBundle=leave --write -o json")).stdout);
+  const { stdout, stderr } = await run("resolve --choose caBundle=leave --write -o json");
+  expect(stdout, stderr).not.toBe("");
+  expect(stdout).not.toContain("Y2Ex");
+  const { steps } = JSON.parse(stdout);
   const flags = steps.flatMap((step: { arguments?: string[] }) => step.arguments ?? []);
   if (helm === "helm4") await installPlugin();
   await upgrade(flags);
@@ -456,9 +459,9 @@ spec:
 });
 
 test.each([
-  ["is written to the value that holds it", "c=3", "config:\n  main: |\n    a=1\n    b=2\n    c=3\n"],
-  ["never becomes template code", "c={{.Release.Name}}", ""],
-])("a text that passes through tpl %s", async (_, line, values) => {
+  ["is written to the value that holds it", "c=3", "config:\n  main: |\n    a=1\n    b=2\n    c=3\n", 0],
+  ["never becomes template code, and is left to the user", "c={{.Release.Name}}", "", 1],
+])("a text that passes through tpl %s", async (_, line, values, code) => {
   const { kubectl, run, read } = await installProject({
     chart: {
       "values.yaml": "config:\n  main: |\n    a=1\n    b=2\n",
@@ -467,7 +470,7 @@ test.each([
     },
   });
   await kubectl(`patch configmap/settings -p ${JSON.stringify({ data: { "app.conf": `a=1\nb=2\n${line}\n` } })}`);
-  expect(await run("resolve --choose-all kubectl-patch=take-theirs --write")).toMatchObject({ code: 0 });
+  expect(await run("resolve --choose-all kubectl-patch=take-theirs --write")).toMatchObject({ code });
   expect(read("prod.yaml")).toBe(`team: books\n${values}`);
 });
 
@@ -545,7 +548,7 @@ data:
   test("is offered with that consequence", async () => {
     const { kubectl, run, upgrade } = await installProject({ chart });
     await kubectl(setMode);
-    expect((await run("check")).stdout).toContain(
+    expect((await run("check --verbose")).stdout).toContain(
       "set isManaged: true in prod.yaml (the edit also changes the release by adding ConfigMap note)",
     );
     expect(await run("resolve --choose mode=leave --write")).toMatchObject({ code: 0 });

@@ -6,8 +6,9 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import { listIgnoredPaths, withLookedUpValues } from "../../../../shared/ownership/model/ignoredFields.ts";
-import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
@@ -174,7 +175,7 @@ async function readRenderedScope(
       const after = counterpart && analysis.getSnapshot(counterpart);
       if (counterpart === undefined) snapshots.set(object, givenUp.has(object) ? "given-up" : "renamed");
       else if (before !== undefined && after !== undefined && !isAppliedAlike(before, after))
-        snapshots.set(object, after);
+        snapshots.set(object, withEarlierMasks(before, after));
     }
     const dropped = objects.find((object) => !counterparts.has(object) && !givenUp.has(object));
     if (dropped !== undefined)
@@ -186,6 +187,17 @@ async function readRenderedScope(
     const created = newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] }));
     return { snapshots, created, neededFlags: unit.rendering.neededFlags, effects: [] };
   });
+}
+
+/**
+ * A snapshot masks the live values under its placeholders. An edit that removes a placeholder must not uncover that
+ * value, which would also count as a change of it.
+ */
+function withEarlierMasks({ live, filledTexts }: Snapshot, after: Snapshot): Snapshot {
+  const [masked, uncovered] = [live, after.live].map(getUpToDateLiveObject);
+  if (masked === undefined || uncovered === undefined || !containsMaskToken(masked) || equalValues(masked, uncovered))
+    return after;
+  return { ...after, live, ...(filledTexts && { filledTexts }) };
 }
 
 /** Returns a test for whether the deployers of two renderings ignore the same fields of an object. */
