@@ -5,9 +5,9 @@
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { Intent } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
+import { selectRequiredCommands } from "../../../shared/ownership/model/finding.ts";
 import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { Resolution } from "../../applyPlan/types/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
@@ -38,14 +38,15 @@ export function listJsonResolutions(
   getFileName: (file: string) => string,
 ): readonly (readonly ListedResolution[])[] {
   const findFirstCopy = createFirstCopyFinder<KeyPath>();
-  const selectors = new Map<Intent, ReturnType<typeof createEffectSelector>>();
+  const selectors = new Map<Resolution, ReturnType<typeof createEffectSelector>>();
+  for (const offers of groupBySteps(fields)) {
+    const select = createEffectSelector(offers);
+    for (const { resolution } of offers) selectors.set(resolution, select);
+  }
   return fields.map((field) =>
     field.dispute.resolutions.map((resolution, index) => {
-      const { intent, commands } = resolution;
-      const effects =
-        intent === "keep-mine" || intent === "take-over"
-          ? getOrCompute(selectors, intent, () => createEffectSelector(fields, intent))(field, resolution.effects)
-          : resolution.effects;
+      const { commands } = resolution;
+      const effects = selectors.get(resolution)?.(field, resolution.effects) ?? resolution.effects;
       const json = toJsonResolution({ ...resolution, effects }, getFileName);
       function shortenStep(step: JsonStep, stepIndex: number): ListedStep {
         if (step.kind !== "command") return step;
@@ -57,6 +58,30 @@ export function listJsonResolutions(
       return { ...json, steps: json.steps.map(shortenStep) };
     }),
   );
+}
+
+interface Offer {
+  readonly field: ResolvedField;
+  readonly resolution: Resolution;
+}
+
+/** Fields share a choice only if its steps are the same. A force and a patch may both be Keep mine. */
+function groupBySteps(fields: readonly ResolvedField[]): Iterable<readonly Offer[]> {
+  const offers = fields.flatMap((field) =>
+    field.dispute.resolutions
+      .filter(({ intent }) => intent === "keep-mine" || intent === "take-over")
+      .map((resolution) => ({ field, resolution })),
+  );
+  // A patch grows with the number of fields, so its number stands for it.
+  const numbersByLine = new Map<string, number>();
+  return groupBy(offers, ({ resolution: { intent, editTexts, commands, options } }) =>
+    JSON.stringify([
+      intent,
+      editTexts,
+      selectRequiredCommands(commands).map(({ line }) => getOrCompute(numbersByLine, line, () => numbersByLine.size)),
+      options.map(({ text }) => text),
+    ]),
+  ).values();
 }
 
 function identifyField(object: ObjectKey, path: FieldPath): string {
@@ -78,15 +103,11 @@ const groupByName = memoize((effects: Effects) =>
  * Returns a function that leaves out what a choice does to the other fields that list it too, since each of those says
  * so itself. A destructive consequence stays everywhere.
  */
-function createEffectSelector(
-  fields: readonly ResolvedField[],
-  intent: Intent,
-): (field: ResolvedField, effects: Effects) => Effects {
+function createEffectSelector(offers: readonly Offer[]): (field: ResolvedField, effects: Effects) => Effects {
   const idsByField = new Map(
-    fields.flatMap((field) => {
-      const resolution = field.dispute.resolutions.find((one) => one.intent === intent);
+    offers.map(({ field, resolution }) => {
       const { object, path } = field.finding;
-      return resolution ? [[field, identifyField(findLiveKey(object, resolution.effects), path)] as const] : [];
+      return [field, identifyField(findLiveKey(object, resolution.effects), path)] as const;
     }),
   );
   const fieldIds = new Set(idsByField.values());

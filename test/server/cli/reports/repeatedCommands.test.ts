@@ -79,3 +79,25 @@ test("resolve gives each of many hotfixed fields its own edit, without a trial o
     { intent: "leave", steps: [{ edits: [{ range: { start: { line: 13 }, end: { line: 14 } }, newText: "" }] }] },
   ]);
 });
+
+test("Keep mine lists what it does to a field whose own Keep mine has other steps", async () => {
+  const print = (data: object, metadata = {}): string =>
+    JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a", namespace: "b", ...metadata }, data });
+  const own = (manager: string, operation: string, fields: object) => ({
+    ...{ manager, operation, apiVersion: "v1", fieldsType: "FieldsV1" },
+    fieldsV1: { "f:data": fields },
+  });
+  const managedFields = [
+    own("ci", "Apply", { "f:size": {} }),
+    own("kubectl-edit", "Update", { "f:mode": {}, "f:debug": {} }),
+  ];
+  const { root } = folderWith({
+    "app.json": print({ size: "small", mode: "slow" }),
+    "live.json": print({ size: "small", mode: "fast", debug: "on" }, { managedFields, resourceVersion: "1", uid: "u" }),
+  });
+  const line = "resolve -f app.json --live live.json --server-side --force-conflicts --field-manager ci -o json";
+  const { fields } = JSON.parse((await cli(line, { cwd: root })).stdout);
+  const { resolutions } = fields.find(({ path }: { path: string }) => path === ".data.debug");
+  const { consequences } = resolutions.find(({ intent }: { intent: string }) => intent === "keep-mine");
+  expect(consequences.map(({ path }: { path: string }) => path).sort()).toEqual([".data.debug", ".data.mode"]);
+});
