@@ -155,7 +155,7 @@ test.each([
     title: "as predicted",
     args: ["-f", "clean.yaml"],
     code: 0,
-    says: /^✗ Deployment checked: As expected, the cluster would accept it/m,
+    says: /^i Deployment checked: As expected, the cluster would accept it/m,
   },
   {
     title: "a rejection that matches the prediction",

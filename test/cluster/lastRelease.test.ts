@@ -11,7 +11,7 @@ import { chart, hotfix } from "./workerChart.ts";
 
 const cluster = sharedServer();
 const upgrade = "helm upgrade queue queue-1.0.0.tgz";
-const conflict = { code: 1, stdout: expect.stringMatching(/will fail.*-conflict\]/) };
+const conflict = { code: 1, stdout: expect.stringMatching(/will fail: 1 conflict/) };
 
 test("the record tells a patch under Helm's name from an upgrade by Helm 3", async () => {
   const release = await installPackedRelease(cluster, "helm4", chart);
@@ -33,7 +33,7 @@ test("an object that another program has marked for the release gets the release
   await expect(release.upgrade("")).rejects.toThrow(/conflict with/);
 });
 
-test("the chart's defaults cause no finding for a release that has other values", async () => {
+test("the chart's defaults cause no error for a release whose values are not read, and leave its PVC in doubt", async () => {
   const templates = {
     "fixed.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: fixed\n",
     "worker.yaml": chart.templates["worker.yaml"]?.replaceAll("app: worker", "app: {{ .Values.level }} ") ?? "",
@@ -43,8 +43,9 @@ test("the chart's defaults cause no finding for a release that has other values"
   const { code, stdout } = await release.run(`check --read-release=false -- ${upgrade}`);
   expect(stdout).toContain("values from the last release are not read");
   expect(stdout).toMatch(/only a stored value can keep PersistentVolumeClaim \S*data/);
-  expect(stdout).not.toMatch(/^ *[✗!-] |^The .* will succeed|Nothing changes/m);
-  expect(code).toBe(0);
+  expect(stdout.match(/^ *[✗!-] .*/gm)).toEqual([expect.stringMatching(/^! Data loss: Apply may delete \w+ \S*data/)]);
+  expect(stdout).not.toMatch(/^The .* will succeed|Nothing changes/m);
+  expect(code).toBe(1);
   expect(await release.run(`check --strict -- ${upgrade}`)).toMatchObject(clean);
   await release.shell(upgrade);
 });
@@ -110,7 +111,7 @@ test("an unread release leaves open what --set discards", async () => {
   expect((await release.run(`check -- ${upgrade} --set tag=2`)).stdout).toContain("drop the stored value level");
   expect(await release.run(`check --read-release=false --strict -- ${upgrade} --set tag=2`)).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("--set discards the stored values"),
+    stdout: expect.stringContaining("--set discards the stored values"),
   });
 });
 

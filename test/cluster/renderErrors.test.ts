@@ -120,8 +120,8 @@ test.each<[string, Readonly<Record<string, string>>]>([
       "app/chart/templates/check.yaml": "{{ newFunction }}",
     },
   ],
-])("the summary line says only that %s fails, and JSON has the whole reason", async (tool, files) => {
-  expect(await check("-R -f app", files)).toContain(`1 not checked (${tool} fails)`);
+])("the plan and JSON have the whole reason why %s fails", async (tool, files) => {
+  expect(await check("-R -f app", files)).toMatch(new RegExp(`${tool} says: .*will succeed: 1 not checked`, "s"));
   const json = await check("-R -f app -o json", files);
   expect(json).toContain(`${tool} says: `);
   expect(json).not.toContain(`${tool} fails`);
@@ -138,7 +138,7 @@ test("a word of a secret value stays where it is also a name or a part of a temp
     "chart/Chart.yaml": "apiVersion: v2\nname: redis\nversion: 1.0.0\n",
     "chart/templates/check.yaml": '{{ fail "auth.password must be set" }}',
   });
-  expect(chart).toMatch(/chart\/templates\/check\.yaml.*auth\.password must be set/);
+  expect(chart).toMatch(/auth\.password must be set\n +chart\/templates\/check\.yaml/);
 });
 
 test("a linked overlay finds its base from where it really is, as kubectl does", async () => {

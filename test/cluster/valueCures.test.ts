@@ -95,11 +95,11 @@ data:
   });
 
   test("is not one that renders the key twice", { timeout }, async () => {
-    const { shell, runOnChart, read } = await installText();
+    const { shell, runOnChart, read, root } = await installText();
     await shell(editText(rendered.replace("-server", "-client")));
-    await runOnChart("resolve --choose text=take-theirs --write");
+    expect((await runOnChart("resolve --choose text=take-theirs --write")).stderr).toContain("would freeze a text");
     expect(read("prod.yaml")).toBe("heap: 4G\n");
-    expect(read(`${folder}/patches.yaml`)).toContain("-client");
+    expect(existsSync(path.join(root, folder))).toBe(false);
   });
 });
 

@@ -38,7 +38,7 @@ export const run: () => Promise<void> = suite({
       await chooseInMenu("not checked: choose the release", "choose the Helm release", `namespace ${stage}`);
       await expectEntry(`  namespace: ${stage}\n  values: shop/values-${stage}.yaml\n`);
     }
-    await shows(lens, "Upgrade of shop: no change");
+    await shows(lens, "Upgrade of shop in dev: no change");
     const prod = await open("shop/values-prod.yaml");
     await eventually("the conflict", () => assert.deepEqual(squiggles(prod), ["1: replicas"]));
     await open("shop/Chart.yaml");

@@ -248,13 +248,18 @@ export const conflictReviewSteps: Tests = {
   },
 
   "a patch that hides an edit of the values is reported at its line, and a quick fix drops it": async () => {
-    await writeFile("cache/chart/Chart.yaml", "apiVersion: v2\nname: cache\nversion: 1.0.0\n");
-    await writeFile(
-      "cache/chart/templates/settings.yaml",
-      "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: cache\ndata:\n  conf: |\n    mode fixed\n    size {{ .Values.size }}\n",
-    );
+    async function packChart(size: string): Promise<void> {
+      await writeFile("cache/chart/Chart.yaml", "apiVersion: v2\nname: cache\nversion: 1.0.0\n");
+      await writeFile(
+        "cache/chart/templates/settings.yaml",
+        `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: cache\ndata:\n  conf: |\n    mode fixed\n    size ${size}\n`,
+      );
+      await runInShell("helm package chart && rm -r chart", "cache");
+    }
+    // Only a text that no value feeds is pinned, so the chart gets its value later.
+    await packChart("1");
     await writeFile("cache/prod.yaml", "size: 1\n");
-    await runInShell("helm package chart && rm -r chart && helm install cache cache-1.0.0.tgz -f prod.yaml", "cache");
+    await runInShell("helm install cache cache-1.0.0.tgz -f prod.yaml", "cache");
     await writeFile(
       "cache/.field-ownership.yaml",
       "paths:\n- {path: prod.yaml, release: cache, namespace: default, chart: cache-1.0.0.tgz, values: prod.yaml}\n",
@@ -268,6 +273,7 @@ export const conflictReviewSteps: Tests = {
     await picture("post-renderer-pins");
     await runInShell(`export HELM_DATA_HOME="$PWD/cache/.helm"; ${await acceptReviewAndCopy("and copy the command")}`);
     await executeCommand("workbench.action.closeAllEditors");
+    await packChart("{{ .Values.size }}");
     await writeFile("cache/prod.yaml", "size: 2\n");
     const document = await open("cache/cache-prod-post-renderer/patches.yaml");
     await eventually("the finding", () =>
