@@ -100,18 +100,23 @@ export function buildEntryPatch(
   };
 }
 
-/** Tests that the entry still has those of the fields that it has now. */
+/**
+ * Tests that the entry still has those of the fields that it has now. Its manager is tested too, since the entry that
+ * another patch has put at its index may have the same fields.
+ */
 function listOwnershipTests(
   storedEntries: readonly Value[],
   entry: ManagedFieldsEntry,
   paths: readonly FieldPath[],
 ): readonly Value[] {
   const index = findStoredIndex(storedEntries, entry);
-  return paths.flatMap((path) => {
+  const fieldTests = paths.flatMap((path) => {
     const keys = [index, "fieldsV1", ...path.map(serializePathElement)];
     const fields = valueAtKeyPath(storedEntries, keys);
     return fields === undefined ? [] : [createPatchOperation("test", ["metadata", "managedFields", ...keys], fields)];
   });
+  const managerTest = createPatchOperation("test", ["metadata", "managedFields", index, "manager"], entry.manager);
+  return fieldTests.length === 0 ? [] : [managerTest, ...fieldTests];
 }
 
 function toEmptyEntry(entry: ManagedFieldsEntry): ManagedFieldsEntry {
