@@ -58,12 +58,12 @@ async function setUpEditedRelease(helm: "helm3" | "helm4") {
 
 test("the advice to force names helmfile's flags, for this release alone", { timeout: 120_000 }, async () => {
   const project = await setUpEditedRelease("helm4");
-  const { stdout } = await project.printReport("--helmfile helmfile.yaml");
+  const { stdout } = await project.printReport("--helmfile helmfile.yaml --verbose");
   expect(stdout).toContain("once with --selector=name=shop '--sync-args=--server-side=true --force-conflicts'");
 });
 
 test("an edit by hand is undone by helmfile sync, not by helmfile apply", { timeout: 120_000 }, async () => {
   const project = await setUpEditedRelease("helm3");
-  const { stdout } = await project.printReport("--helmfile helmfile.yaml");
+  const { stdout } = await project.printReport("--helmfile helmfile.yaml --verbose");
   expect(stdout).toContain("To undo that edit, use helmfile sync: helmfile apply skips a release");
 });

@@ -27,7 +27,7 @@ test.each(["helm3", "helm"])("Helm 3, named %s, overwrites a hotfix in a release
   const command = `${linkHelm("helm3", name)} ${upgrade}`;
   const { code, stdout } = await run(`check -- ${command}`);
   expect(code).toBe(0);
-  expect(stdout).toContain("example.test/queue:1.1");
+  expect(stdout).toMatch(/! image +1\.1 → 0\.9 +undoes/);
   expect(stdout).not.toContain("--force-conflicts");
   await shell(command);
 });

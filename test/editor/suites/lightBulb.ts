@@ -110,7 +110,7 @@ export const run: () => Promise<void> = suite({
     await openHover(document, "tolerations", remove);
     await picture("bulb-hover");
     await press("Escape");
-    await chooseQuickFix(document, "dedicated", "Remove all fields I don't own (2)", "bulb-remove-all-menu");
+    await chooseQuickFix(document, "dedicated", "Remove all fields I don't own (1)", "bulb-remove-all-menu");
     await showsInReview("Remove 1 field");
     await showsInReview("image must stay in the file");
     await picture("bulb-remove-all");
