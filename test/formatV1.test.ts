@@ -43,7 +43,7 @@ test("the keys that a project config had gained by 0.7.0, the same as in 0.8.0, 
   });
 });
 
-test.each(["88e55e2e", "3a1f7d1e", "cd66d442", "61fac250", "a4dd7d87"])(
+test.each(["88e55e2e", "3a1f7d1e", "cd66d442", "61fac250", "a4dd7d87", "08a14e37"])(
   "a file that %s saved gives its objects, schemas and absences",
   async (commit) => {
     const flags = `--field-manager team-cd --server-side --live ${commit}.json -o json`;
