@@ -2,6 +2,7 @@
  * Reported cases with large files and large managedFields: bounded work, few requests, and memory that is released.
  * Work is measured in CPU time, so that a busy machine fails nothing.
  *
+ * @module-tag nightly
  * @module-tag slow
  */
 

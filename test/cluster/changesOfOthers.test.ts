@@ -1,6 +1,8 @@
 /**
  * Changes that are less than a field, more than one, or without an owner: each is reported, and its resolution is
  * carried out with the real kubectl. This suite has a server of its own, because it installs a stand-in for KEDA's CRD.
+ *
+ * @module-tag nightly
  */
 import { readFileSync } from "node:fs";
 import path from "node:path";

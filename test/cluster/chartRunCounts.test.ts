@@ -1,4 +1,8 @@
-/** How often `resolve` renders a large chart for one changed image, and what its shortcuts must still notice. */
+/**
+ * How often `resolve` renders a large chart for one changed image, and what its shortcuts must still notice.
+ *
+ * @module-tag nightly
+ */
 import { expect, test } from "vitest";
 import { createChart, type Files, installProject, printDeployment } from "./chartProject.ts";
 

@@ -1,4 +1,8 @@
-/** What the plan says of Helm's flags for failures and replacement, beside what the real Helm then does. */
+/**
+ * What the plan says of Helm's flags for failures and replacement, beside what the real Helm then does.
+ *
+ * @module-tag nightly
+ */
 import { describe, expect, test } from "vitest";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import { openInSession } from "./editorSession.ts";

@@ -1,4 +1,8 @@
-/** Choices for the fields in which an apply does more or less than the file says, carried out with the real tools. */
+/**
+ * Choices for the fields in which an apply does more or less than the file says, carried out with the real tools.
+ *
+ * @module-tag nightly
+ */
 import { describe, expect, test } from "vitest";
 import { printDeployment } from "../support/replicatedChart.ts";
 import { chartInputs, createProject } from "./choosingProject.ts";

@@ -1,4 +1,8 @@
-/** Edits that `resolve` makes in a template, which must hold for other fields and for other values than today's. */
+/**
+ * Edits that `resolve` makes in a template, which must hold for other fields and for other values than today's.
+ *
+ * @module-tag nightly
+ */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, test } from "vitest";

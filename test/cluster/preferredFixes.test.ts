@@ -2,6 +2,8 @@
  * After a preferred fix the file still creates the same objects on an empty cluster. If the file was refused before, it
  * creates objects now. The same holds for an object whose fields were all set by the deployer. Tried on the real server
  * with every preferred fix of every fixture.
+ *
+ * @module-tag nightly
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";

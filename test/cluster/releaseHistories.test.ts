@@ -2,6 +2,7 @@
  * After any history of a release, the verdict and the changed fields of the next upgrade are those of the real Helm.
  * `PROPERTY_SEED` selects other histories.
  *
+ * @module-tag nightly
  * @module-tag slow
  */
 import { afterAll, expect, test } from "vitest";

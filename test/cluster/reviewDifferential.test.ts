@@ -2,6 +2,7 @@
  * No change slips through `check --base`, and none is invented: its report is compared with what the real kustomize and
  * Helm render on both sides. `REVIEW_CASES` sets the number of random changes, and `PROPERTY_SEED` picks others.
  *
+ * @module-tag nightly
  * @module-tag slow
  */
 import { readFileSync } from "node:fs";

@@ -1,4 +1,8 @@
-/** The former values and dates of `blame`, beside what the real controllers rolled out in generated histories. */
+/**
+ * The former values and dates of `blame`, beside what the real controllers rolled out in generated histories.
+ *
+ * @module-tag nightly
+ */
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -2,6 +2,8 @@
  * After a client-side Remove, `resolve` and `fix` print `set-last-applied` for the whole file or overlay if that ends as
  * the exact pipeline does. Seeded histories with other edits pending are played on the real server: with what each
  * prints, and with the pipeline. `PROPERTY_SEED` draws others.
+ *
+ * @module-tag nightly
  */
 import path from "node:path";
 import fc from "fast-check";

@@ -1,6 +1,7 @@
 /**
  * What a resolution writes into an overlay. Each result is built by the real kustomize.
  *
+ * @module-tag nightly
  * @module-tag kubectl
  */
 import { execFileSync } from "node:child_process";

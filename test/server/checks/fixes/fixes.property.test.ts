@@ -2,6 +2,7 @@
  * Makes the offered fixes in a session, for every recorded manifest and for seeded edits of it, and reads the findings
  * again. The session shares no code with the simulation that chose the fixes, apart from the rules.
  *
+ * @module-tag nightly
  * @module-tag slow
  */
 

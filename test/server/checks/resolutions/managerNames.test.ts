@@ -1,4 +1,8 @@
-/** Where the cluster holds no evidence about a field, the name of a program that has written it decides nothing. */
+/**
+ * Where the cluster holds no evidence about a field, the name of a program that has written it decides nothing.
+ *
+ * @module-tag nightly
+ */
 
 import fc from "fast-check";
 import { expect, test } from "vitest";

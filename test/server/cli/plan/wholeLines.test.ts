@@ -1,6 +1,7 @@
 /**
  * The default plan of random changes of config files, flags and access rules loses no line unnoticed.
  *
+ * @module-tag nightly
  * @module-tag slow
  */
 import fc from "fast-check";
