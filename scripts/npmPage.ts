@@ -1,6 +1,6 @@
 /** Makes the page of the npm package from the README, whose own installation starts from a clone. */
 import { adaptLinks } from "./markdownLinks.ts";
-import { packageInfo } from "./releaseFiles.ts";
+import { listManualPages, packageInfo } from "./releaseFiles.ts";
 import type { Repository } from "./repository.ts";
 
 const installSection = `## Install
@@ -23,5 +23,7 @@ export function composeNpmPage(readme: string, repository: Repository | undefine
   const [introduction = "", ...sections] = readme.split(/^(?=## )/m);
   const keptSections = sections.filter((section) => !needsClone(section));
   const page = [introduction, installSection, ...keptSections].join("");
-  return adaptLinks(page, { page: "README.md", linkableFiles: new Set(), repository });
+  // The registry's site does not follow a relative link into the package.
+  const namedFiles = new Set([...listManualPages(), "CHANGELOG.md"]);
+  return adaptLinks(page, { page: "README.md", linkableFiles: new Set(), namedFiles, repository });
 }

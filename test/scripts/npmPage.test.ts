@@ -44,3 +44,8 @@ test("with an address, the npm page has the picture and the guides of its versio
     ]),
   );
 });
+
+test("without an address, the npm page names the files of the guides", () => {
+  expect(pageWithoutAddress).toContain("Helm and helmfile (`docs/helm.md`)");
+  expect(pageWithoutAddress).not.toContain("CONTRIBUTING.md");
+});
