@@ -47,7 +47,7 @@ const connection = createCliCluster(undefined);
 afterAll(() => connection.dispose());
 
 describe.each(scenarios)("$title", (scenario) => {
-  const { manager, expected } = scenario;
+  const { manager, expected, linesRemovedByMigration = [] } = scenario;
   const text = `# field-manager: ${manager}\n${scenario.manifest}`;
   let before: string | undefined;
   let verdict: Verdict;
@@ -77,7 +77,10 @@ describe.each(scenarios)("$title", (scenario) => {
     expect(Math.min(ours.code, 2), ours.stderr).toBe(Math.min(theirs.code, 2));
     // The two mask Secrets differently, and only the server adds defaults to a new object.
     if (theirs.code < 2 && before !== undefined && !text.includes("kind: Secret"))
-      expect(countChangedLines(ours.stdout)).toEqual(countChangedLines(theirs.stdout));
+      expect(countChangedLines(ours.stdout)).toEqual({
+        ...countChangedLines(theirs.stdout),
+        ...Object.fromEntries(linesRemovedByMigration.map((line) => [line, -1])),
+      });
   });
 
   test("the output of save gives the same report offline, except for Secrets", async () => {

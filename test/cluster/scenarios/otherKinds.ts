@@ -70,12 +70,13 @@ export const otherKinds: readonly Scenario[] = [
     history: [
       {
         by: "operator",
-        apply: "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: finalizers\n  finalizers: [example.org/operator]\n",
+        apply:
+          "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: finalizer-set\n  finalizers: [example.org/operator]\n",
       },
       { by: "other", merge: "metadata: {finalizers: [example.org/operator, example.org/other]}" },
     ],
     manifest:
-      "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: finalizers\n  finalizers:\n    - example.org/ci\n    - example.org/operator\n",
+      "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: finalizer-set\n  finalizers:\n    - example.org/ci\n    - example.org/operator\n",
     manager: "ci",
     expected: { answer: "accepted" },
   },
@@ -122,6 +123,7 @@ export const otherKinds: readonly Scenario[] = [
     history: [{ by: "kubectl-client-side-apply", applyClientSide: configMap("take-over", "{a: old, gone: soon}") }],
     manifest: configMap("take-over", "{a: new, b: new}"),
     manager: "kubectl",
+    linesRemovedByMigration: ["gone: soon"],
     expected: { answer: "accepted" },
   },
   {

@@ -32,6 +32,8 @@ export interface Scenario {
   readonly manifest: string;
   /** The field manager that applies the manifest. */
   readonly manager: string;
+  /** What kubectl's migration at the first server-side apply removes, and `kubectl diff` does not show. */
+  readonly linesRemovedByMigration?: readonly string[];
   /**
    * The real server's response, so that a reader need not run it. `paths` are in the order of the message. `undecided`:
    * the result depends on what only the server knows, so we must not predict one.
