@@ -114,3 +114,15 @@ async function playHistory({ install, steps, last, index }: History & { index: n
 }
 
 test.for(histories)("history $index", playHistory);
+
+test.for(["helm3", "helm4"] as const)("%s renders a null that is stored, and set again", (helm) => {
+  const install = {
+    helm,
+    chartVersion: 1,
+    method: "auto",
+    forcesConflicts: false,
+    valuesPolicy: "",
+    assignments: ["settings.level=null"],
+  } as const;
+  return playHistory({ install, steps: [], last: { ...install, valuesPolicy: "reuse-values" }, index: -1 });
+});

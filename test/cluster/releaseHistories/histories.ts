@@ -56,7 +56,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 
 export function drawHistories(count: number): readonly History[] {
   const history = fc.record({ install: upgrade, steps: fc.array(step, { maxLength: 4, size: "max" }), last: upgrade });
-  return fc.sample(history, { numRuns: count, unbiased: true });
+  return fc.sample(history, { numRuns: count, seed: Number(process.env.PROPERTY_SEED ?? 1), unbiased: true });
 }
 
 export function toUpgradeArguments(upgrade: Upgrade): string {

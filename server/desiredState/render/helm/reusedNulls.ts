@@ -36,9 +36,10 @@ export function combineWithStoredValues(
   // The last chart's defaults may hold secrets, so they are passed as values. A null removes only a default, though.
   const isOfSubchart = (keys: KeyPath): boolean =>
     chart.scopes.some(({ valuesPath }) => valuesPath.length > 0 && startsWithKeys(keys, valuesPath));
-  const removedDefaultPaths = nullPaths.filter(
-    (keys) => !isSupplied(keys) && !isOfSubchart(keys) && valueAt(chartDefaults, ...keys) !== undefined,
-  );
+  // A stored null has removed the default already, so a second one reaches the templates.
+  const hasDefault = (keys: KeyPath): boolean =>
+    valueAt(supplied, ...keys) === undefined && valueAt(chartDefaults, ...keys) !== undefined;
+  const removedDefaultPaths = nullPaths.filter((keys) => hasDefault(keys) && !isOfSubchart(keys));
   return {
     stored: removeAll(mergeValues(chartDefaults, supplied), removedDefaultPaths),
     ...removeFromUserValues(userLayers, flags, [...spentPaths, ...removedDefaultPaths]),
