@@ -60,7 +60,7 @@ test.each([
       ...createLargeChart(sharedImage, printSharedImage),
       "templates/NOTES.txt": '{{ if ne .Values.image.repository "shop/app" }}{{ fail "unknown image" }}{{ end }}',
     },
-    offer: /with a patch in web-prod-post-renderer/,
+    offer: /the chart rejects the edit.*Edit by hand/s,
   },
 ])("another repository and tag take at most eight renderings: $name", async ({ chart, offer }) => {
   const { kubectl, run, countRenderings } = await installProject({ chart });
