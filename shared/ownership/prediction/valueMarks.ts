@@ -52,10 +52,16 @@ export function findValueMark(snapshot: Snapshot, write: FieldValueWrite): Value
  * to files. Unlike a manifest, it cannot have a placeholder in place of what is hidden or was filled in.
  */
 export function isLiveValueMarked(snapshot: Snapshot, path: FieldPath): boolean {
+  const value = valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
+  return collectSecrets(value, path).length > 0 || mayComeFromSecretInput(snapshot, path);
+}
+
+/** Whether the live value at this path was filled in, or came from an input that is private or unknown. */
+export function mayComeFromSecretInput(snapshot: Snapshot, path: FieldPath): boolean {
   const { object, kind, live } = snapshot;
   const value = valueAtPath(getUpToDateLiveObject(live), path, kind.type);
   if (value === undefined) return false;
-  if (holdsPrivateValue(snapshot, value) || collectSecrets(value, path).length > 0) return true;
+  if (holdsPrivateValue(snapshot, value)) return true;
   return (
     hasPlaceholderAtOrBelow(withFilledVariables(object), path, kind.type) ||
     findValueMark(snapshot, { path, value }) !== undefined

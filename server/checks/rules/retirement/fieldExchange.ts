@@ -70,7 +70,7 @@ function buildExchangePatch(
   if (!patches.every((patch) => patch !== undefined)) return undefined;
   return {
     operations: patches.flatMap(({ operations }) => operations),
-    undoOperations: patches.flatMap(({ undoOperations }) => undoOperations),
+    undoOperations: patches.flatMap(({ undoOperations = [] }) => undoOperations),
   };
 }
 

@@ -24,7 +24,7 @@ import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setVal
 import { hasSecretKind } from "../../../../shared/masking/maskSecret.ts";
 import { findDefaultOfLiveField } from "../../../../shared/ownership/model/defaults.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { isLiveValueMarked } from "../../../../shared/ownership/prediction/valueMarks.ts";
+import { isLiveValueMarked, mayComeFromSecretInput } from "../../../../shared/ownership/prediction/valueMarks.ts";
 import { findEntriesBlockingApply } from "../../../../shared/ownership/refusals/validation/oldVersionEntries.ts";
 import { createMergeKeyTests, createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
@@ -33,7 +33,8 @@ import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 
 export interface ReversiblePatch {
   readonly operations: readonly Value[];
-  readonly undoOperations: readonly Value[];
+  /** Undefined if they would hold a hidden value. */
+  readonly undoOperations: readonly Value[] | undefined;
 }
 
 /** A change of one managedFields entry. In a `replace`, both entries have the same manager identity. */
@@ -239,7 +240,9 @@ export function buildRemovalPatch(
   });
   if (fields.length === 0 || fields.length < paths.length) return undefined;
   // The patch and its undo hold the removed values, and are written to files. A Secret's values are masked.
-  if (object.kind !== "Secret" && paths.some((path) => isLiveValueMarked(snapshot, path))) return undefined;
+  const markedPaths = object.kind === "Secret" ? [] : paths.filter((path) => isLiveValueMarked(snapshot, path));
+  if (markedPaths.some((path) => path.at(-1)?.kind !== "key" || mayComeFromSecretInput(snapshot, path)))
+    return undefined;
   const tests =
     object.kind === "Secret"
       ? [
@@ -258,6 +261,7 @@ export function buildRemovalPatch(
   const removals = lastFirst.map(({ keys }) => createPatchOperation("remove", keys));
   const patched = applyJsonPatch(live.object, removals);
   if ("refusal" in patched) return undefined;
+  if (markedPaths.length > 0) return { operations: [...tests, ...removals], undoOperations: undefined };
   const normalize = isBuiltInKind(object) ? normalizeAsServerStores : normalizeCustomResourceMetadata;
   const stored = normalize(patched.value, null, kind.type);
   // The undo patch first tests that the key is still absent, since its `add` would overwrite a value that was written

@@ -363,7 +363,9 @@ function findAliasesToDelete(snapshot: Snapshot, passedFields: FieldSet): FieldS
 
 function planRemoval({ snapshot, target, entries, withheld }: StepRequest): RetirementStep | undefined {
   const leftovers = findDeployerLeftovers(snapshot).filter(({ owner }) => entries.includes(owner));
-  return planValueRemoval(snapshot, target, leftovers, withheld);
+  const removal = planValueRemoval(snapshot, target, leftovers, withheld);
+  // A retirement promises that it can be undone.
+  return removal?.undoOperations === undefined ? undefined : removal;
 }
 
 /** Plans the patch that removes these fields from the live object, apart from the withheld ones. */
