@@ -189,7 +189,7 @@ export function buildJsonReport(run: PlanRun): JsonReport {
   };
 }
 
-/** `place` is where the list stands in the report. */
+/** `place` is the JSON path of the list in the report. */
 function listJsonFindings(run: PlanRun, plans: readonly Plan[], place: KeyPath): readonly JsonFinding[] {
   const findings = plans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding })));
   const fields = findings.flatMap(({ finding: { object, path, dispute } }, index) =>

@@ -17,7 +17,7 @@ import { type JsonResolution, type JsonStep, toJsonResolution } from "./resoluti
 interface ResolvedField {
   readonly finding: { readonly object: ObjectKey; readonly path: FieldPath };
   readonly dispute: { readonly resolutions: readonly Resolution[] };
-  /** Where the field stands in the report. */
+  /** The JSON path of the field in the report. */
   readonly place: KeyPath;
 }
 
