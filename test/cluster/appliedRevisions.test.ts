@@ -3,11 +3,10 @@
  *
  * @module-tag nightly
  */
-import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
-import { type Controller, findKubernetes, startController } from "../controllers/processes.ts";
+import { type Controller, findKubernetes } from "../controllers/processes.ts";
 import { cli } from "../support/cli.ts";
 import { eventually } from "../support/eventually.ts";
 import { folderWith } from "../support/folder.ts";
@@ -15,6 +14,7 @@ import { patientLimits } from "../support/patientLimits.ts";
 import type { WorkloadKind } from "./rollouts/histories.ts";
 import { getWorkloadPath } from "./rollouts/play.ts";
 import { startServer, type TestServer } from "./server.ts";
+import { startWorkloadControllers } from "./workloadControllers.ts";
 
 let cluster: TestServer;
 let controllers: Controller;
@@ -57,15 +57,8 @@ async function check(text: string, context = "reader") {
 }
 
 beforeAll(async () => {
-  const programs = findKubernetes();
-  cluster = await startServer(programs);
-  const flags = [
-    `--kubeconfig=${cluster.kubeconfig}`,
-    "--controllers=deployment,replicaset,statefulset,daemonset",
-    "--leader-elect=false",
-    "--secure-port=0",
-  ];
-  controllers = startController(path.join(programs, "kube-controller-manager"), flags, cluster);
+  cluster = await startServer(findKubernetes());
+  controllers = startWorkloadControllers(cluster, "deployment,replicaset,statefulset,daemonset");
 });
 
 afterAll(async () => {

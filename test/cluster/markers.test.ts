@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
-import { type Controller, findKubernetes, startController } from "../controllers/processes.ts";
+import { type Controller, findKubernetes } from "../controllers/processes.ts";
 import { cli } from "../support/cli.ts";
 import { eventually } from "../support/eventually.ts";
 import { folderWith } from "../support/folder.ts";
@@ -21,21 +21,15 @@ import {
   printMarker,
 } from "./markers/cases.ts";
 import { startServer, type TestServer } from "./server.ts";
+import { startWorkloadControllers } from "./workloadControllers.ts";
 
 let cluster: TestServer;
 let controllers: Controller;
 const connection = createCluster();
 
 beforeAll(async () => {
-  const programs = findKubernetes();
-  cluster = await startServer(programs);
-  const flags = [
-    `--kubeconfig=${cluster.kubeconfig}`,
-    "--controllers=deployment",
-    "--leader-elect=false",
-    "--secure-port=0",
-  ];
-  controllers = startController(path.join(programs, "kube-controller-manager"), flags, cluster);
+  cluster = await startServer(findKubernetes());
+  controllers = startWorkloadControllers(cluster, "deployment");
   // A revision is dated by its creation, so the controller must be running before the first apply.
   await cluster.kubectl(["create", "deployment", "web", "--image=web", "-n", "default"]);
   await waitForRevision("default");

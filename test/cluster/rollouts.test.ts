@@ -3,12 +3,11 @@
  *
  * @module-tag nightly
  */
-import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { groupBy } from "../../shared/util/collections.ts";
-import { type Controller, findKubernetes, startController } from "../controllers/processes.ts";
+import { type Controller, findKubernetes } from "../controllers/processes.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import { runInProcess } from "./commandsInProcess.ts";
 import { drawHistories, type Edit, type History } from "./rollouts/histories.ts";
@@ -24,6 +23,7 @@ import {
 } from "./rollouts/play.ts";
 import type { ProgramResult } from "./runProgram.ts";
 import { startServer, type TestServer } from "./server.ts";
+import { startWorkloadControllers } from "./workloadControllers.ts";
 
 let cluster: TestServer;
 let controllers: Controller;
@@ -31,14 +31,11 @@ let watch: ControllerWatch;
 const connection = createCluster();
 
 beforeAll(async () => {
-  const programs = findKubernetes();
-  cluster = await startServer(programs);
-  const flags = [
-    `--kubeconfig=${cluster.kubeconfig}`,
-    "--controllers=deployment,replicaset,statefulset,daemonset",
-    ...["--kube-api-qps=1000", "--kube-api-burst=1000", "--leader-elect=false", "--secure-port=0"],
-  ];
-  controllers = startController(path.join(programs, "kube-controller-manager"), flags, cluster);
+  cluster = await startServer(findKubernetes());
+  controllers = startWorkloadControllers(cluster, "deployment,replicaset,statefulset,daemonset", [
+    "--kube-api-qps=1000",
+    "--kube-api-burst=1000",
+  ]);
   watch = watchControllers(cluster);
 });
 
