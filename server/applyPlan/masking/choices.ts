@@ -52,13 +52,12 @@ export function hidePreview<Shown extends Preview>(
       replaceRanges(text, searchOwn(text), (part) => maskLine(part, hashWithProcessKey)),
     );
   const redacted = redactSentences(preview, createSentenceRedactor(texts, searchOthers));
-  const hasHiddenPatch = redacted.commands.some(({ hasHiddenValues, patch }) => hasHiddenValues && patch);
   return {
     ...redacted,
     files: hideFiles(masking, preview.files, texts),
     options: redacted.options.map((option) => ({ ...option, arguments: option.arguments.map(maskArgument) })),
     effects: getEffectHider(masking)(searchOthers)(preview.effects),
-    ...((hasHiddenPatch || writesHiddenValue(preview.files, texts)) && { writesHiddenValue: true }),
+    ...(writesHiddenValue(preview.files, texts) && { writesHiddenValue: true }),
   };
 }
 

@@ -2,7 +2,8 @@
  * Applies the decision of `shared/masking/hiddenValues.ts` to a whole plan, before any printer sees it. Values become
  * tokens, as a Secret's are, sentences get placeholders, and source lines get dots.
  *
- * Invariant: what is written is not touched. Edits and patch bodies keep their values, and are not for output.
+ * Invariant: what is written is never masked. Edits keep their values, and are not for output. A patch with a hidden
+ * value is left out.
  */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";

@@ -9,6 +9,7 @@ import {
   type Masking,
   type MaskingOptions,
 } from "../../../shared/masking/hiddenValues.ts";
+import type { PatchCommand } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { WriteExplanation } from "../../checks/printers/public.ts";
 import { collectObjectSecrets } from "../../checks/resolutions/public.ts";
@@ -16,13 +17,15 @@ import type { Consequence } from "../../checks/rules/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { hideConsequence, joinFieldTexts } from "./choices.ts";
 import { type Hidden, markHidden } from "./hidden.ts";
-import { createObjectQuotes, createSentenceRedactor, redactSentences } from "./quotes.ts";
+import { createObjectQuotes, createSentenceRedactor, redactSentences, withoutHiddenBodies } from "./quotes.ts";
 import { decideUnitMasking, joinSecrets, noSecrets } from "./unitSecrets.ts";
 
 export interface PredictionHider {
   /** Redacts every sentence in `node`, which is about the fields at `paths`. */
   redact<Node>(node: Node, paths?: readonly FieldPath[]): Hidden<Node>;
   hideConsequence(consequence: Consequence): Consequence;
+  /** Whether neither the patch nor its undo holds a hidden text. */
+  mayWrite(patch: PatchCommand): boolean;
 }
 
 /** `unitMasking` is the decision of the snapshot's plan. Without it, only the object's own secrets count. */
@@ -34,6 +37,7 @@ export function createPredictionHider(snapshot: Snapshot, unitMasking?: Masking)
     redact: (node, paths = []) =>
       markHidden(redactSentences(node, createSentenceRedactor(quotes.listFieldTexts(paths), quotes.search))),
     hideConsequence: (consequence) => hideConsequence(masking, consequence, quotes.search),
+    mayWrite: (patch) => withoutHiddenBodies(patch, quotes.search) === patch,
   };
 }
 

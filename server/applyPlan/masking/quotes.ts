@@ -10,7 +10,7 @@ import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import { createCutWordSearch, createQuoteSearch, replaceQuotedValues } from "../../../shared/masking/quotedValues.ts";
 import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
 import { isPlainText } from "../../../shared/masking/settingValues.ts";
-import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
+import type { AdvisedCommand, PatchCommand } from "../../../shared/ownership/model/finding.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 
@@ -97,7 +97,10 @@ function listTextsAndKeys(value: Value): readonly string[] {
   return isList(value) ? value.flatMap(listTextsAndKeys) : listScalarTexts(value);
 }
 
-export type SentenceRedactor = (sentence: string) => string;
+export interface SentenceRedactor {
+  (sentence: string): string;
+  readonly searchOthers: SecretSearch;
+}
 
 /** `searchOthers` finds the hidden texts of the other fields. */
 export function createSentenceRedactor(
@@ -107,10 +110,11 @@ export function createSentenceRedactor(
   const ownTexts = [...written, ...live];
   const searches =
     ownTexts.length === 0 ? [searchOthers] : [searchOthers, createQuoteSearch(ownTexts), createCutWordSearch(shown)];
-  return (sentence) => {
+  function redact(sentence: string): string {
     const ranges = searches.flatMap((search) => search(sentence));
     return ranges.length === 0 ? sentence : replaceQuotedValues(sentence, ranges);
-  };
+  }
+  return Object.assign(redact, { searchOthers });
 }
 
 /** The keys whose values are names, are never printed, or are hidden as values and not as sentences. */
@@ -135,9 +139,12 @@ function visit(node: unknown, redact: SentenceRedactor): unknown {
     return items.every((item, index) => item === node[index]) ? node : items;
   }
   const entries: readonly (readonly [string, unknown])[] = node instanceof Map ? [...node] : Object.entries(node);
+  function redactEntry(key: string, child: unknown): unknown {
+    if (isCommand(node) && key === "patch") return node.patch && withoutHiddenBodies(node.patch, redact.searchOthers);
+    return keysWithoutSentences.has(key) || (isCommand(node) && key === "effect") ? child : visit(child, redact);
+  }
   const changes = entries.flatMap(([key, child]) => {
-    const redacted =
-      keysWithoutSentences.has(key) || (key === "effect" && isCommand(node)) ? child : visit(child, redact);
+    const redacted = redactEntry(key, child);
     return redacted === child ? [] : [[key, redacted] as const];
   });
   if (changes.length === 0) return node;
@@ -148,8 +155,18 @@ function visit(node: unknown, redact: SentenceRedactor): unknown {
     : redactedNode;
 }
 
-function isCommand(node: object): node is AdvisedCommand {
-  return "line" in node && "effect" in node;
+function isCommand(node: unknown): node is AdvisedCommand {
+  return typeof node === "object" && node !== null && "line" in node && "effect" in node;
+}
+
+/**
+ * A patch and its undo are written to files, so one that holds a hidden text is left out. The rule that built them knew
+ * only its own object, and not the value of a Secret beside it.
+ */
+export function withoutHiddenBodies(patch: PatchCommand, search: SecretSearch): PatchCommand | undefined {
+  const { body, undoBody } = patch;
+  if (search(body).length > 0) return undefined;
+  return undoBody === undefined || search(undoBody).length === 0 ? patch : { ...patch, undoBody: undefined };
 }
 
 /** A shell refuses the line, in place of sending a placeholder to the cluster. */

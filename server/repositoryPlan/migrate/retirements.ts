@@ -52,7 +52,7 @@ export interface RetiredObject {
   readonly preview?: RetirementPreview;
   /** Why there is no command, although something is left to retire. */
   readonly problem?: string;
-  /** The command with its patch inline. Absent if that is too long for a command line, or has a hidden value. */
+  /** The command with its patch inline. Absent if that is too long for a command line. */
   readonly command?: string;
   readonly patch?: PatchCommand;
 }
@@ -121,7 +121,7 @@ function toRetiredObject(
   const retirement = planRetirement(snapshot, entries);
   const { step, withheld, obstacle } = retirement;
   if (step === undefined && withheld.length === 0 && obstacle === undefined) return undefined;
-  const { redact, hideConsequence } = createPredictionHider(snapshot, masking);
+  const { redact, hideConsequence, mayWrite } = createPredictionHider(snapshot, masking);
   const { immediate, ofNextApply, ...sentences } = previewRetirement(snapshot, retirement);
   const removedPaths = (step?.removed ?? []).map(({ path }) => path);
   const preview = {
@@ -149,8 +149,9 @@ function toRetiredObject(
   if (harm !== undefined) return withoutCommand(entries, `removing that manager would ${harm}`);
   const patch = toPatchCommand(step.target, step.operations, step.undoOperations);
   if (patch === undefined) return withoutCommand(entries, "its name is not safe on a command line");
+  if (!mayWrite(patch)) return withoutCommand(entries, "its patch would hold a hidden value");
   const line = buildPatchCommand(step.target, "remove the old manager", step.operations)?.line;
-  return { ...planned, ...(line !== undefined && redact(line, removedPaths) === line && { command: line }), patch };
+  return { ...planned, ...(line !== undefined && { command: line }), patch };
 }
 
 function toConsequenceOf(cause: RetirementConsequence["cause"]): (consequence: Consequence) => RetirementConsequence {

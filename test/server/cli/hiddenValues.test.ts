@@ -1,5 +1,5 @@
 /** What every report hides besides the values in a Secret. `test/install/plantedPasswords.ts` has the broad search. */
-import { writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
@@ -213,6 +213,47 @@ describe("--show-hidden", () => {
     const { stdout, stderr } = await run("check");
     expect(stdout).toContain("(hidden, 15 bytes)");
     expect(stdout + stderr).not.toContain("planted");
+  });
+});
+
+describe("a Secret's value that another object repeats under a harmless name", () => {
+  async function listWrittenTexts(line: string, manifest: string, liveText: string) {
+    const { root } = folderWith({
+      "app.yaml": `${printSecret(password)}---\n${manifest}`,
+      "live/secret.yaml": printSecret(password).replace("shop}", `shop, managedFields: [${secretOwner}]}`),
+      "live/other.json": printLive(manifest, `metadata:\n  name: web\n  namespace: shop\n  uid: "1"\n${liveText}`),
+    });
+    const { stdout, stderr } = await cli(`${line} -f app.yaml --live live --field-manager ci --server-side`, {
+      cwd: root,
+    });
+    const files = readdirSync(root, { recursive: true, encoding: "utf8" }).filter((name) =>
+      name.endsWith(".json-patch"),
+    );
+    return { output: stdout + stderr, patches: files.map((name) => readFileSync(path.join(root, name), "utf8")) };
+  }
+
+  const leftover = (value: string): string => `data:\n  mode: fast # @ci\n  upstream: ${value} # ${hand}\n`;
+  const configMap = printConfigMap("  mode: fast\n");
+
+  test("is in no patch file of a choice", async () => {
+    const line = "resolve --choose upstream=keep-mine --write";
+    expect((await listWrittenTexts(line, configMap, leftover("shop-db"))).patches).toHaveLength(2);
+    const { output, patches } = await listWrittenTexts(line, configMap, leftover(password));
+    expect(output).toContain("(fill in the hidden values) kubectl");
+    expect(output).not.toMatch(/planted|4711/);
+    expect(patches).toEqual([]);
+  });
+
+  test("is in no patch file of a retirement", async () => {
+    // An entry of an update can move, so the patch of a kind with a status tests the annotations in its place.
+    const service = "apiVersion: v1\nkind: Service\nmetadata: {name: web, namespace: shop}\nspec: {type: NodePort}\n";
+    const former = (value: string): string =>
+      `  annotations:\n    upstream: ${value} # @helm=Update\nspec:\n  type: NodePort # @ci\n`;
+    const line = "migrate --retire helm";
+    expect((await listWrittenTexts(line, service, former("shop-db"))).patches.join()).toContain("shop-db");
+    const { output, patches } = await listWrittenTexts(line, service, former(password));
+    expect(output).toContain("its patch would hold a hidden value");
+    expect(patches).toEqual([]);
   });
 });
 
