@@ -137,9 +137,9 @@ export function createUnitSession(options: SessionOptions): UnitSession {
       return uri;
     },
     update(subject) {
-      if (!updateTexts(analyzedFiles, subject)) return false;
-      refresher.scan([]);
-      return true;
+      const update = updateTexts(analyzedFiles, subject);
+      if (update !== "unusable") refresher.scan([]);
+      return update;
     },
     listLiveObjects: (file, resource) =>
       objectLists.listAccessibleObjects(targets.resolve(file, disk.getRules(file)), resource),

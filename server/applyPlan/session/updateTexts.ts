@@ -4,31 +4,42 @@ import { isPodPolicy } from "../../../shared/ownership/model/admission.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import { toKindId } from "../openFiles/documentCache.ts";
-import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import type { SessionSubject } from "../types/session.ts";
+import type { ObjectSummary, YamlDocument } from "../openFiles/openFile.ts";
+import type { SessionSubject, TextUpdate } from "../types/session.ts";
 
 /** See `PlanningSession.update`. */
-export function updateTexts({ sources, builds }: AnalyzedFiles, { inputs, build }: SessionSubject): boolean {
+export function updateTexts({ sources, builds }: AnalyzedFiles, { inputs, build }: SessionSubject): TextUpdate {
   const { openFiles, documentCache, appliers } = sources;
   const partsBefore = new Map(openFiles.listAll().map((file) => [file, file.parts]));
+  const usedKindIds = new Set(openFiles.listObjectKeys().map(({ key }) => toKindId(key.apiVersion, key.kind)));
   for (const { name, text } of inputs) openFiles.get(name)?.reopen(text);
   if (build !== undefined) builds.reopenPrerenderedBuild(build.rendered, build.isWanted);
 
-  const listObjects = (part: YamlDocument | undefined) => part && documentCache.summary(part).objects;
-  const editedObjects: (readonly [OpenFile, ObjectSummary])[] = [];
-  for (const [file, before] of partsBefore) {
-    if (file.parts.length !== before.length) return false;
-    for (const [index, part] of file.parts.entries()) {
-      if (part === before[index]) continue;
-      if (!isSameJson(listObjects(part), listObjects(before[index]))) return false;
-      for (const object of documentCache.summary(part).objects) editedObjects.push([file, object]);
-    }
+  function listObjectsOnlyIn(
+    parts: readonly YamlDocument[],
+    others: readonly YamlDocument[],
+  ): readonly ObjectSummary[] {
+    const shared = new Set(others);
+    return documentCache.listSummaries(parts.filter((part) => !shared.has(part)));
   }
   // The session has read the workspace's policies and CRDs once, for the objects that they concern.
-  const usedKindIds = new Set(openFiles.listObjectKeys().map(({ key }) => toKindId(key.apiVersion, key.kind)));
   const concernsOthers = ({ key, definedNamespaceAndKindIds }: ObjectSummary): boolean =>
     isPodPolicy(key) || definedNamespaceAndKindIds.some((id) => usedKindIds.has(id));
-  if (editedObjects.some(([, object]) => concernsOthers(object))) return false;
-  for (const [file, { id }] of editedObjects) appliers.forgetObject(file, id);
-  return true;
+  const mayComeOrGo = ({ key, definedNamespaceAndKindIds }: ObjectSummary): boolean =>
+    usedKindIds.has(toKindId(key.apiVersion, key.kind)) && definedNamespaceAndKindIds.length === 0;
+
+  let update: TextUpdate = "sameObjects";
+  for (const [file, before] of partsBefore) {
+    const formerObjects = listObjectsOnlyIn(before, file.parts);
+    const objects = listObjectsOnlyIn(file.parts, before);
+    const editedObjects = [...formerObjects, ...objects];
+    if (editedObjects.some(concernsOthers)) return "unusable";
+    if (!isSameJson(formerObjects, objects)) {
+      // What a deployer deletes was worked out for the former objects.
+      if (build !== undefined || file.deployers.length > 0 || !editedObjects.every(mayComeOrGo)) return "unusable";
+      update = "otherObjects";
+    }
+    for (const { id } of editedObjects) appliers.forgetObject(file, id);
+  }
+  return update;
 }

@@ -51,6 +51,8 @@ export interface PlanOptions {
   readonly onProgress?: (done: number, total: number) => void;
   /** Plans each unit in the session of its last plan, if the service has `keptSessions`. */
   readonly keepsSessions?: boolean;
+  /** Uses the session that another plan has kept, if there is one, and keeps no new one. */
+  readonly borrowsSession?: boolean;
   readonly signal?: AbortSignal;
 }
 

@@ -198,12 +198,15 @@ export interface ProposalLink {
 
 /** The short-lived session in which a service plans a unit. */
 export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "filesChanged" | "dispose"> {
-  /**
-   * Replaces the texts that the session has planned, so that the next plan analyzes only the edited objects. Returns
-   * false if an edit reaches further, as when an object is added or renamed. The session is then of no more use.
-   */
-  update(subject: SessionSubject): boolean;
+  /** Replaces the texts that the session has planned, so that the next plan analyzes only the edited objects. */
+  update(subject: SessionSubject): TextUpdate;
 }
+
+/**
+ * `otherObjects`: an object was added, removed or renamed. `unusable`: the edit reaches beyond its objects, as that of a
+ * CRD does, and the session must be replaced.
+ */
+export type TextUpdate = "sameObjects" | "otherObjects" | "unusable";
 
 /** What one session plans: manifests as they are written, and the wanted objects of a rendering. */
 export interface SessionSubject {

@@ -26,7 +26,8 @@ export async function readEvidence(
   selection: UnitSelection,
   loadFormerTexts: () => Promise<FormerTexts>,
 ): Promise<EvidenceReading> {
-  const { plan } = await planSelectedUnit(planner, selection, probeOptions);
+  // While the user types, the unit's own plan has just analyzed the same objects.
+  const { plan } = await planSelectedUnit(planner, selection, { ...probeOptions, borrowsSession: selection.isWhole });
   const evidence = toEvidence(plan);
   const files = plan.texts.files;
   let formerEvidence: Promise<UnitEvidence> | undefined;

@@ -62,27 +62,28 @@ interface SessionRequest extends SessionSubject {
   open(): PlanningSession;
 }
 
-/** Runs `use` with a session in which the inputs are open. `isNew` is false if an earlier plan has used it. */
+/** Runs `use` with a session in which the inputs are open. `hasNewObjects` is false if it has planned the same ones. */
 export async function withSession<Result>(
   keptSessions: KeptSessions | undefined,
   request: SessionRequest,
-  use: (session: PlanningSession, isNew: boolean) => Promise<Result>,
+  use: (session: PlanningSession, hasNewObjects: boolean) => Promise<Result>,
 ): Promise<Result> {
-  const { signal, keepsSessions } = request.options;
-  const loan = keepsSessions ? keptSessions?.borrow(printSessionKey(request)) : undefined;
-  const keptSession = loan?.session?.update(request) ? loan.session : undefined;
+  const { signal, keepsSessions, borrowsSession } = request.options;
+  const loan = keepsSessions || borrowsSession ? keptSessions?.borrow(printSessionKey(request)) : undefined;
+  const update = loan?.session?.update(request) ?? "unusable";
+  const keptSession = update === "unusable" ? undefined : loan?.session;
   if (keptSession === undefined) loan?.session?.dispose();
   const session = keptSession ?? request.open();
   signal?.addEventListener("abort", session.dispose);
   let isComplete = false;
   try {
     if (keptSession === undefined) openInputs(session, request.inputs);
-    const result = await use(session, keptSession === undefined);
+    const result = await use(session, update !== "sameObjects");
     isComplete = !signal?.aborted;
     return result;
   } finally {
     signal?.removeEventListener("abort", session.dispose);
-    if (loan !== undefined && isComplete) loan.giveBack(session);
+    if (loan !== undefined && isComplete && (keepsSessions || keptSession !== undefined)) loan.giveBack(session);
     else session.dispose();
   }
 }

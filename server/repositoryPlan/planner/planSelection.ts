@@ -210,7 +210,7 @@ async function renderAndPlan(
       build: { rendered: renderedUnit, isWanted: needsRenderedCheck },
       open: () => planner.openSession(renderedUnit, tracesEarly ? { ...options, onEarlyFinding } : options),
     },
-    async (session, isNew) => {
+    async (session, hasNewObjects) => {
       const uris = unchangedInputs.map(({ name }) => name);
       const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<PredictedUnit> =>
         planAfterClusterReads(
@@ -218,7 +218,7 @@ async function renderAndPlan(
           unit,
           [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)],
           planOptions,
-          isNew ? releaseReads : undefined,
+          hasNewObjects ? releaseReads : undefined,
           unitToPlan.release,
         );
       if (needsFieldTracing || isFullyTraced(renderedUnit)) return planRenderedUnit(renderedUnit, options);
@@ -321,7 +321,8 @@ async function planPlainManifests(
   const plan = await withSession(
     planner.keptSessions,
     { unit, options, inputs, open: () => planner.openSession(undefined, options) },
-    (session, isNew) => planAfterClusterReads(session, unit, uris, options, isNew ? releaseReads : undefined),
+    (session, hasNewObjects) =>
+      planAfterClusterReads(session, unit, uris, options, hasNewObjects ? releaseReads : undefined),
   );
   const manifests = inputs.filter(({ path }) => path === undefined || planner.files.getRole(path).kind === "manifest");
   const declaredUnits = await Promise.all(

@@ -66,14 +66,30 @@ test("after a pause, the plan keeps its objects only if the cluster has not chan
   await typeAfterPause(103, "update shop/web (");
 });
 
-test("the plan follows an edit that renames an object", async () => {
+const other = manifest.replace("name: web", "name: other");
+
+test.each([
+  ["renames an object", "name: web1\n", "name: other\n", "create shop/other"],
+  ["adds an object", "---\n", `---\n${other}---\n`, "create shop/other"],
+  ["removes an object", printAll("100").split("---\n")[1] ?? "", "", "shop/web0"],
+])("an edit that %s analyzes few objects again, and gives the plan of a new server", async (_, from, to, shown) => {
   const cluster = startWatchedCluster();
   cluster.apply(printAll("100"));
-  const workspace = await editRepository(repositoryWith({ "all.yaml": printAll("100") }), cluster.wireOptions);
+  const repository = repositoryWith({ "all.yaml": printAll("100") });
+  const workspace = await editRepository(repository, cluster.wireOptions);
   await workspace.type("all.yaml", "web:100", "web:101");
   await workspace.viewWith("update shop/web0");
-  await workspace.type("all.yaml", "name: web0", "name: other");
-  expect(await workspace.viewWith("create shop/other")).not.toContain("update shop/web0");
+  let view = "";
+  async function edit(): Promise<void> {
+    await workspace.type("all.yaml", from, to);
+    await workspace.getStatus("all.yaml");
+    view = await workspace.viewWith(shown);
+  }
+  expect(await countCalls("analyzeDocument", edit)).toBeLessThan(names.length / 2);
+  const fresh = await editRepository(repository, cluster.wireOptions);
+  await fresh.type("all.yaml", printAll("100"), printAll("101").replace(from, to));
+  await fresh.getStatus("all.yaml");
+  expect(view).toBe(await fresh.viewWith(shown));
 });
 
 test("typing in a base plans its overlays only once as they were before", async () => {
