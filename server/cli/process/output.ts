@@ -1,6 +1,7 @@
 /** Writes to stdout and stderr, and ends the process if that fails, as with a closed pipe (`… | head`) or a full disk. */
 
-import { fstatSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
+import { Socket } from "node:net";
 import { getErrorCode } from "../../io/files/public.ts";
 import { exitCodes } from "../model.ts";
 
@@ -13,11 +14,13 @@ export function createWriter(stream: typeof process.stdout | typeof process.stde
     return process.exit(exitCodes.unwritten);
   }
   stream.on("error", exit);
-  if (!fstatSync(stream.fd).isFile()) return (text) => void stream.write(text);
+  const { fd } = stream;
+  // A pipe or a terminal is a socket. `fstat` would tell too, but can fail for an inherited handle on Windows.
+  if (stream instanceof Socket) return (text) => void stream.write(text);
   // Node's stream for a file takes a short write for a whole one.
   return (text) => {
     try {
-      writeFileSync(stream.fd, text);
+      writeFileSync(fd, text);
     } catch (error) {
       exit(error);
     }
