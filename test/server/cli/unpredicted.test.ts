@@ -141,6 +141,46 @@ test.each([
   expect(await cli(`check -R -f . --base HEAD --changed-since HEAD ${recipe}`, { cwd })).toMatchObject({ code: 0 });
 });
 
+describe("a flag of Flux's controllers", () => {
+  async function listGaps(argument: string, sourceNamespace: string): Promise<string> {
+    const sourceRef = { kind: "GitRepository", name: "flux-system", namespace: sourceNamespace };
+    const tree = {
+      "flux.yaml": toYaml({
+        apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+        kind: "Kustomization",
+        metadata: { name: "shop", namespace: "flux-system" },
+        spec: { path: "./shop", prune: true, interval: "1h", sourceRef },
+      }),
+      "flux-system/kustomization.yaml": `patches:
+- target: {kind: Deployment, name: kustomize-controller}
+  patch: |
+    - op: add
+      path: /spec/template/spec/containers/0/args/-
+      value: ${argument}
+`,
+      "shop/a.yaml": printConfigMap("info"),
+    };
+    return (await review(tree, { "shop/a.yaml": printConfigMap("debug") })).gaps;
+  }
+
+  test.each([
+    ["--default-service-account=tenant", "flux-system", "--default-service-account=tenant"],
+    ["--no-cross-namespace-refs=true", "sources", "--no-cross-namespace-refs=true"],
+    ["--feature-gates=OOMWatch=true,MigrateAPIVersion=true", "flux-system", "MigrateAPIVersion=true"],
+  ])("%s is a gap", async (argument, sourceNamespace, flag) => {
+    expect(await listGaps(argument, sourceNamespace)).toBe(`Flux may run with ${flag}, which is not predicted`);
+  });
+
+  test.each([
+    "--no-cross-namespace-refs=true",
+    "--concurrent=8 # --default-service-account=tenant",
+    "--feature-gates=MigrateAPIVersion=false,UseHelm3Defaults=true",
+    "If the --default-service-account flag is set",
+  ])("%s does not bear on the unit", async (argument) => {
+    expect(await listGaps(argument, "flux-system")).toBe("");
+  });
+});
+
 describe("the health of a workload under Flux", () => {
   const sourceRef = { kind: "GitRepository", name: "flux-system" };
   const printPod = (image: string): string =>

@@ -26,6 +26,7 @@ import { runPostRenderer } from "../postRender.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
 import { listFluxOwnerLabels } from "./appliedState.ts";
 import { listCommonMetadataEdits } from "./commonMetadata.ts";
+import { findWrittenFlags } from "./controllerFlags.ts";
 import { composeReleaseName } from "./releaseName.ts";
 import { readReleaseValues } from "./releaseValues.ts";
 import { renderWithSecretValues } from "./secretValues.ts";
@@ -63,6 +64,7 @@ export const helmReleaseDiscovery: UnitDiscovery = {
       namespace: stringAt(value, "metadata", "namespace"),
       value,
       folder: folder ?? "",
+      ...findWrittenFlags(repository),
     } as const;
     const references = [spec.get("chartRef") ?? [], listAt(spec, "valuesFrom")]
       .flat()

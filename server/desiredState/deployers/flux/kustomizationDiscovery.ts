@@ -10,6 +10,7 @@ import { fieldAt, isKind, setFields } from "../locatedFields.ts";
 import { addPatchesAndImages } from "../postRender.ts";
 import { hasKustomization, relocateToDeclaringField, walkFolder } from "../sourceFolders.ts";
 import { listCommonMetadataEdits } from "./commonMetadata.ts";
+import { findWrittenFlags, readControllerFlags } from "./controllerFlags.ts";
 import { createIgnoreMatcher } from "./sourceIgnore.ts";
 import { findFluxSourceObject, findLocalFolder, mentionsFlux, openSourceFolder } from "./sources.ts";
 import { substituteVariables } from "./substitution.ts";
@@ -35,6 +36,7 @@ export const kustomizationDiscovery: UnitDiscovery = {
   needsBuild: (text) =>
     /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) ||
     (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
+  readSettings: readControllerFlags,
   isSettingsFile: (name) => name === ".sourceignore",
   // If a folder has no kustomization.yaml, Flux treats every YAML file below it as a manifest.
   canRender: ({ value }) => isKustomization(value),
@@ -63,6 +65,7 @@ export const kustomizationDiscovery: UnitDiscovery = {
           namespace: stringAt(value, "metadata", "namespace"),
           value,
           folder: folder ?? "",
+          ...findWrittenFlags(repository),
         },
         sources: [{ folder, readMode: "nested", inputs: componentFolders }],
         changes: changesFields ? "fields" : spec.has("targetNamespace") ? "namespace" : "nothing",

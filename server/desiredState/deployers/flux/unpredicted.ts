@@ -3,6 +3,7 @@ import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldp
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import type { DeployerConfig } from "../deployer.ts";
 import { type ApplyStep, mayStayUnhealthy } from "../unitRun.ts";
+import { describeControllerFlags } from "./controllerFlags.ts";
 import { findRemediation } from "./releaseRun.ts";
 
 export function listUnpredictedFluxSettings(
@@ -19,6 +20,7 @@ export function listUnpredictedFluxSettings(
     ["OCIRepository", "Bucket"].includes(sourceKind) &&
       `${sourceKind} ${stringAt(spec, "sourceRef", "name")} may have other files than this folder`,
     describeRemediation(controller?.value, steps),
+    ...(controller === undefined ? [] : describeControllerFlags(controller, steps)),
   ].filter((reason) => typeof reason === "string");
 }
 

@@ -26,7 +26,7 @@ export interface DeployerObject {
   readonly replaceLine?: string;
   /** The repository's definitions of the project that the object belongs to; absent if it has none. */
   readonly writtenProjects?: readonly Value[];
-  /** The deployer's settings as the repository has them. They count where the live ones were not read. */
+  /** The repository's argocd-cm, or its flags for Flux. They count where the live ones were not read. */
   readonly writtenSettings?: Value;
 }
 
