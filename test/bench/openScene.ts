@@ -1,5 +1,6 @@
 /** Deploys a scene, and opens its file in our language server or in yaml-language-server. */
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -117,7 +118,8 @@ export async function openInOwnServer(bench: Bench, scene: DeployedScene, bundle
       if (!("rows" in review) && !mayShowNothing)
         throw new Error(`${scene.name} has no review: ${JSON.stringify(review)}`);
     },
-    stop: () => client.stop(),
+    // The CPU time of a child counts once it has ended, and would else be added to that of the next command.
+    stop: () => Promise.all([once(child, "exit"), client.stop()]),
   };
 }
 

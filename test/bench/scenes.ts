@@ -191,7 +191,7 @@ function createOverlays(size: number): Scene {
     mayShowNothing: true,
     typesAfter: "value: val-",
     conflictAt: "replicas:",
-    flags: names.flatMap((name) => ["-k", name]),
+    flags: ["-R", "-f", "."],
   };
 }
 
