@@ -4,7 +4,7 @@ import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
 import { agreeToConnect, open, statusItem, workspaceFile } from "./editor.ts";
-import { click, picture, setRelayFrozen, shows, showsInWebView, standsStill, statusBar } from "./page.ts";
+import { click, hides, picture, setRelayFrozen, shows, showsInWebView, standsStill, statusBar } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -57,6 +57,7 @@ export const run: () => Promise<void> = suite({
     );
     await vscode.commands.executeCommand("workbench.actions.view.problems");
     await shows(".markers-panel .monaco-list-row", "nginx:1.29 (shop in staging)");
+    await hides(lens, "doesn't answer");
     await picture("after-silence");
   },
 
