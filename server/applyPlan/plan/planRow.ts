@@ -18,11 +18,24 @@ export function planRow(
   return {
     object: key,
     ...toAction(outcome),
-    removal: { owner, sparedBy, successor, protection, cascades, ...(definedKind && { definedKind }) },
+    removal: { outcome, owner, sparedBy, successor, protection, cascades, ...(definedKind && { definedKind }) },
     file,
     range,
     findings,
   };
+}
+
+/**
+ * Prints the outcome that the order of a commit gives to a row. Undefined if the object moves, since the plan of its new
+ * unit has it.
+ */
+export function replanRow(planned: PlannedObject, outcome: DeletionOutcome): PlannedObject | undefined {
+  if (planned.removal === undefined || outcome.kind === "moved") return undefined;
+  const entry = { ...planned, removal: { ...planned.removal, outcome } };
+  if (outcome.kind !== "deleted") return { ...entry, ...toAction(outcome) };
+  if (outcome.destination !== undefined) return { ...entry, handover: { role: "leaves" } };
+  const { condition } = outcome;
+  return condition === undefined ? entry : { ...entry, timing: { when: "maybe", cause: "race", condition } };
 }
 
 function toAction(outcome: DeletionOutcome): Pick<PlannedObject, "action" | "timing" | "notChecked"> {

@@ -23,7 +23,7 @@ export {
 export { describeOtherClusters, isForOtherCluster, setAside } from "./otherCluster.ts";
 export { createUnrenderedGap, planRenderProblems } from "./planBuild.ts";
 export { estimatedRemovalsNote } from "./planFile.ts";
-export { planRow, planUnknownRows } from "./planRow.ts";
+export { planRow, planUnknownRows, replanRow } from "./planRow.ts";
 export { findOldErrors, markPreexisting, mayBePreexisting, noteOldErrors, splitPreexisting } from "./preexisting.ts";
 export { isAboutField, listRows } from "./rows.ts";
 export { addUnpredictedGaps, isDecidedByComparison, runUnit } from "./runUnit.ts";

@@ -101,11 +101,12 @@ export function wordFinding<F extends Finding>(
   // deletion.
   if ((handover?.role === "renamed" || object.collides) && finding.code === removesObject.code) return undefined;
   const worded = wordByTiming(object, finding, levels);
-  if (worded === undefined || handover?.role !== "leaves") return worded;
-  const { unit, isRecreated } = handover;
+  const outcome = object.removal?.outcome;
+  if (worded === undefined || outcome?.kind !== "deleted" || outcome.destination === undefined) return worded;
+  const { unit, createsAgain } = outcome.destination;
   return addToDetail(
     worded,
-    isRecreated ? `${unit} then creates a new one` : `That ${unit} now applies it does not protect it`,
+    createsAgain ? `${unit} then creates a new one` : `That ${unit} now applies it does not protect it`,
   );
 }
 

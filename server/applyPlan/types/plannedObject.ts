@@ -6,6 +6,7 @@ import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { ObjectSecrets } from "../../../shared/masking/hiddenValues.ts";
 import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
 import type { PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
+import type { DeletionOutcome } from "../../../shared/ownership/model/deletion.ts";
 import type {
   Applier,
   KindInfo,
@@ -45,6 +46,8 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
    * whose deletion causes that.
    */
   readonly removal?: {
+    /** What the table of deletions says, if the apply runs. */
+    readonly outcome: DeletionOutcome;
     readonly owner: ObjectKey | undefined;
     readonly sparedBy: PrunePolicy["sparedBy"];
     /** The new object that takes its place. */
@@ -225,9 +228,9 @@ export interface DryRunReport {
  * An object's role when objects move between two units in one commit. `renamed` marks an object that declares a unit,
  * such as an Application, whose objects another unit takes over.
  */
-export type Handover =
-  | { readonly role: "arrives" | "renamed" }
-  | { readonly role: "leaves"; readonly unit: string; readonly isRecreated: boolean };
+export interface Handover {
+  readonly role: "arrives" | "leaves" | "renamed";
+}
 
 /** An object before and after the apply. `maskSecret` has replaced Secret values with tokens. */
 export interface BeforeAfterStates {

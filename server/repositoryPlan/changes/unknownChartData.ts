@@ -4,23 +4,19 @@
  */
 
 import { isDataLoss } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import { getOrCompute } from "../../../shared/util/collections.ts";
-import { getStoredKey, isForOtherCluster, listFindings, losesData } from "../../applyPlan/plan/public.ts";
-import type { PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
+import type { DeletionRow } from "../../../shared/ownership/model/deletion.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { createDeletionFinding } from "../../applyPlan/analysis/public.ts";
+import { getStoredKey, isForOtherCluster, losesData } from "../../applyPlan/plan/public.ts";
+import type { ObjectFinding, PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
+import { reinstallsRelease } from "../../checks/rules/public.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { followCascade, isDeletedWith } from "./baseCascade.ts";
 import type { BaseRows } from "./baseRows.ts";
 import type { Sides } from "./changedInputs.ts";
 import { readUnitContent } from "./deployedObjects.ts";
 import { isInventoryInUse } from "./unitUse.ts";
-import {
-  findDroppedStorage,
-  isAboutUninstall,
-  isBlindReinstall,
-  type UnknownRelease,
-  unknownClaim,
-  withUnknownData,
-} from "./unknownCharts.ts";
+import { findDroppedStorage, isBlindReinstall, toUninstallRow, unknownClaim } from "./unknownCharts.ts";
 
 export function createUnknownChartReporter(
   sides: Sides,
@@ -30,31 +26,42 @@ export function createUnknownChartReporter(
 ): (run: PredictedUnit) => Promise<PredictedUnit> {
   const { head, base } = sides;
 
-  /** Says in the finding about each uninstall what is known of the release's data. */
-  async function explainUninstalls(run: PredictedUnit): Promise<PredictedUnit> {
+  /** Gives a row to each release with an unknown chart that this entry of the plan uninstalls. */
+  async function listUninstallRows(run: PredictedUnit, planned: PlannedObject): Promise<readonly DeletionRow[]> {
+    const { action, removal, timing, findings } = planned;
     // A real cluster's inventories take precedence. Where one is missing, the plan has a gap.
-    const isListed = !isSimulated && run.gaps.every(({ cause }) => cause !== "unknown-input");
-    const isDeleted = ({ action, removal }: PlannedObject): boolean =>
-      action === "delete" && removal?.cascades === true && removal.owner === undefined;
-    const owners = run.objects.filter(
-      (planned) => (isDeleted(planned) && (!isListed || planned.timing?.cause === "race")) || isBlindReinstall(planned),
-    );
-    if (owners.length === 0) return run;
-    const children = await listFormerChildren(run.unit);
-    const releasesByFinding = new Map<PlanFinding, UnknownRelease[]>();
-    const findings = listFindings([run]);
-    for (const planned of owners) {
-      const finding = findings.find(
-        (candidate) => isAboutUninstall(candidate, planned.object) && !losesData(candidate),
-      );
-      const units = children.filter((child) => isDeletedWith(child, getStoredKey(planned)));
-      if (finding === undefined || units.length === 0) continue;
-      const { unknownReleases } = await followCascade(base, units, judge);
-      getOrCompute(releasesByFinding, finding, () => []).push(...unknownReleases);
+    const isListed =
+      !isSimulated && timing?.cause !== "race" && run.gaps.every(({ cause }) => cause !== "unknown-input");
+    const isDeleted = action === "delete" && removal?.cascades === true && removal.owner === undefined && !isListed;
+    if (!(isDeleted || isBlindReinstall(planned)) || findings.some(losesData)) return [];
+    const key = getStoredKey(planned);
+    const units = (await listFormerChildren(run.unit)).filter((child) => isDeletedWith(child, key));
+    if (units.length === 0) return [];
+    const cause = isDeleted ? `they go with ${formatObjectKey(key)}` : "it is uninstalled first";
+    return (await followCascade(base, units, judge)).unknownReleases.map((release) => toUninstallRow(release, cause));
+  }
+
+  /** A release's data has no entry of its own, so its finding is on the entry that uninstalls it, and shares its timing. */
+  function toFindings(row: DeletionRow, planned: PlannedObject): readonly ObjectFinding<PlanFinding>[] {
+    const { file, range } = planned.findings.find(({ code }) => code === reinstallsRelease.code) ?? planned;
+    const settings = { ...head.getRuleConfig(file), text: head.inputTexts.get(file) };
+    const finding = createDeletionFinding(row, { range }, settings);
+    return finding === undefined ? [] : [{ ...finding, file, object: planned.object, related: [] }];
+  }
+
+  async function addUninstalls(run: PredictedUnit): Promise<PredictedUnit> {
+    const objects: PlannedObject[] = [];
+    const gaps = [...run.gaps];
+    for (const planned of run.objects) {
+      const findings: ObjectFinding<PlanFinding>[] = [];
+      for (const row of await listUninstallRows(run, planned)) {
+        const { outcome } = row;
+        if (outcome.kind === "unknown") gaps.push({ ...outcome.gap, file: planned.file, range: planned.range });
+        else findings.push(...toFindings(row, planned));
+      }
+      objects.push(findings.length === 0 ? planned : { ...planned, findings: [...planned.findings, ...findings] });
     }
-    const explain = <F extends PlanFinding>(finding: F): F =>
-      withUnknownData(finding, releasesByFinding.get(finding) ?? []);
-    return { ...run, objects: run.objects.map((planned) => ({ ...planned, findings: planned.findings.map(explain) })) };
+    return { ...run, objects, gaps };
   }
 
   async function addDroppedStorage(run: PredictedUnit): Promise<PredictedUnit> {
@@ -71,5 +78,5 @@ export function createUnknownChartReporter(
     return findings.length === 0 ? run : { ...run, findings: [...run.findings, ...findings] };
   }
 
-  return async (run) => explainUninstalls(await addDroppedStorage(run));
+  return async (run) => addUninstalls(await addDroppedStorage(run));
 }

@@ -10,16 +10,15 @@ import {
   listSwitchedOffStorage,
   type StorageValue,
 } from "../../../shared/ownership/consequences/data/chartStorage.ts";
-import { createPossibleLoss } from "../../../shared/ownership/model/deletion.ts";
-import { composeAdvice, rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import { createPossibleLoss, type DeletionRow, toOutline } from "../../../shared/ownership/model/deletion.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { capitalize, formatList, lowerFirst } from "../../../shared/util/text.ts";
 import { createDeletionFinding } from "../../applyPlan/analysis/public.ts";
 import { losesData } from "../../applyPlan/plan/public.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../../applyPlan/types/public.ts";
-import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
+import { reinstallsRelease } from "../../checks/rules/public.ts";
 import { findDeployer, getToolProfile, resolvePrunedObjects } from "../../desiredState/deployers/public.ts";
-import { type RenderProblem, startsWithKeys } from "../../desiredState/render/public.ts";
+import { gapCauseByRefusalCode, type RenderProblem, startsWithKeys } from "../../desiredState/render/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
@@ -67,33 +66,27 @@ function formatPaths(storage: readonly StorageValue[]): string {
   return formatList(outermost.map((keys) => keys.join(".")));
 }
 
-/** Whether a finding says that this deployer object is deleted, or that its release is installed again. */
-export function isAboutUninstall({ code, object, lostObjects }: PlanFinding, key: ObjectKey): boolean {
-  const subjects = code === reinstallsRelease.code ? [object] : code === removesObject.code ? lostObjects : [];
-  return subjects?.some((subject) => subject?.kind === key.kind && subject.name === key.name) === true;
+/**
+ * Gives a release that is uninstalled the row that stands for its data. `cause` says why it goes. The outcome is
+ * unknown unless its values ask for storage, since the chart may have a PVC by default.
+ */
+export function toUninstallRow(release: UnknownRelease, cause: string): DeletionRow {
+  const { name, owner, problem, storage } = release;
+  if (storage.length > 0)
+    return toLossOfClaims(owner, name, `${cause}. ${capitalize(describeStorage(release))}`, problem);
+  const { code, message, nextStep } = problem;
+  const reason = `the data of release ${name} is unknown, since ${message}`;
+  const gap = { cause: gapCauseByRefusalCode[code], reason, ...(nextStep && { nextStep }) };
+  const outcome = { kind: "unknown", gap, condition: capitalize(reason), isSignOfChange: true } as const;
+  return { key: owner, live: toOutline(owner), outcome };
 }
 
-/** Adds to the finding about an uninstall what is known of the releases' data. */
-export function withUnknownData<F extends PlanFinding>(finding: F, releases: readonly UnknownRelease[]): F {
-  const storing = releases.filter(({ storage }) => storage.length > 0);
-  const [first = releases[0], ...others] = storing;
-  if (first === undefined || finding.verdict === "keeps") return finding;
-  const { message, nextStep } = first.problem;
-  const advice = {
-    ...composeAdvice(finding, nextStep && `To see what is deleted: ${lowerFirst(formatNextStep(nextStep))}`),
-    command: finding.command,
-  };
-  if (storing.length === 0) {
-    const detail = `${finding.detail}. Its data is unknown, since ${message}`;
-    return rewordFinding(finding, { detail, ...advice });
-  }
-  const more = others.length === 0 ? "" : ` (as do those of ${formatList(others.map(({ name }) => name))})`;
-  return rewordFinding(finding, {
-    verdict: "mayLoseData",
-    dataLoss: true,
-    lostObjects: storing.map(({ owner }) => owner),
-    detail: `${finding.detail}. ${capitalize(describeStorage(first))}${more}, and ${message}`,
-    ...advice,
+function toLossOfClaims(key: ObjectKey, releaseName: string, cause: string, problem: RenderProblem): DeletionRow {
+  const { message, nextStep } = problem;
+  return createPossibleLoss(key, {
+    subject: `the PVCs of release ${releaseName}`,
+    cause: `${cause}, and ${message}`,
+    advice: `Back up the data first${nextStep ? `. To see what is deleted: ${lowerFirst(formatNextStep(nextStep))}` : ""}`,
   });
 }
 
@@ -135,11 +128,7 @@ export async function findDroppedStorage(
     const cause = successor
       ? `its values switch off the storage in ${formatPaths(lost)}`
       : `${describeDeparture(former, before, releases)}. ${capitalize(describeStorage({ ...former, storage: lost }))}`;
-    const row = createPossibleLoss(readObjectKey(unknownClaim), {
-      subject: `the PVCs of release ${former.name}`,
-      cause: `${cause}, and ${problem.message}`,
-      advice: `Back up the data first${problem.nextStep ? `. To see what is deleted: ${lowerFirst(formatNextStep(problem.nextStep))}` : ""}`,
-    });
+    const row = toLossOfClaims(readObjectKey(unknownClaim), former.name, cause, problem);
     const { file, range } = unit.declaredAt;
     const settings = { ...head.getRuleConfig(file), text: head.inputTexts.get(file) };
     const finding = createDeletionFinding(row, { range, path: [] }, settings);

@@ -212,9 +212,10 @@ function addLosses(
     const finding = createDeletionFinding(row, { range, path: [], unitName }, getSettings(file));
     const warned = withFinding(planned, finding && { ...finding, file, object, related: [] });
     if (planned.action === "fail" || planned.action === "notChecked") return warned;
+    const removal = planned.removal && { ...planned.removal, outcome: row.outcome };
     return {
       ...warned,
-      action: planned.removal === undefined ? "replace" : "delete",
+      ...(removal === undefined ? { action: "replace" } : { action: "delete", removal }),
       timing: { when: "maybe", cause: "race" },
     };
   }

@@ -1,21 +1,17 @@
 /**
- * Decides what happens to an object that moves from one unit to another, which depends on the order in which they run.
+ * Decides the outcome of a row of the table of deletions whose object another unit applies now. That depends on the
+ * order in which the two units run.
  */
 
+import { type DeletionOutcome, deleteUnless } from "../../../shared/ownership/model/deletion.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { createUnitFinding } from "../../applyPlan/builds/public.ts";
-import { isCertainFailure, isDeferred, willUnitFail } from "../../applyPlan/plan/public.ts";
+import { isCertainFailure, isDeferred, replanRow, willUnitFail } from "../../applyPlan/plan/public.ts";
 import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { staysOutOfSync } from "../../checks/rules/public.ts";
 import { findDeployer, getObjectId, type ObjectId, startsNothing } from "../../desiredState/deployers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { describeUnitByKind, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
-
-interface Move {
-  /** `kept`: the old unit leaves the object alone. `recreated`: it deletes it before the new unit creates it. */
-  readonly outcome: "kept" | "recreated" | "deleted" | "raced";
-  readonly destination: Plan;
-}
 
 /**
  * Finds where an object that leaves `origin` arrives: lists its entries in the plans of other units that apply the same
@@ -47,31 +43,28 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
   const replacements = new Map<PlannedObject, PlannedObject | undefined>();
 
   for (const origin of plans) {
-    const movesById = new Map<ObjectId, Move>();
+    const outcomesById = new Map<ObjectId, DeletionOutcome>();
     const removals = origin.objects.filter((object) => object.removal !== undefined && !isDeferred(object));
     const removalsById = new Map(removals.map((removed) => [getObjectId(removed.object), removed]));
     /**
-     * Finds the move of a removed object. An object that would be deleted with its owner takes the owner's outcome if
-     * the owner is kept, or if a race decides the owner's deletion.
+     * Undefined if no other unit applies the object. One that would be deleted with its owner takes the owner's outcome
+     * if the owner moves, or if a race decides the owner's deletion.
      */
-    const findMove = (removed: PlannedObject): Move | undefined => {
+    const findOutcome = (removed: PlannedObject): DeletionOutcome | undefined => {
       const owner = removed.removal?.owner && removalsById.get(getObjectId(removed.removal.owner));
-      const ownerMove = owner && findMove(owner);
-      if (ownerMove?.outcome === "kept" || ownerMove?.outcome === "raced") return ownerMove;
+      const ownerOutcome = owner && findOutcome(owner);
+      if (ownerOutcome && (ownerOutcome.kind === "moved" || isRaced(ownerOutcome))) return ownerOutcome;
       const id = getObjectId(removed.object);
       const [arrival] = listArrivals(removed.object, origin, order);
-      if (movesById.has(id) || arrival === undefined) return movesById.get(id);
-      const move = {
-        outcome: decideOutcome(order, origin, removed, arrival.unit, arrival.planned),
-        destination: arrival.unit,
-      };
-      replacements.set(arrival.planned, planArrival(arrival.planned, move));
-      movesById.set(id, move);
-      return move;
+      if (outcomesById.has(id) || arrival === undefined) return outcomesById.get(id);
+      const outcome = decideOutcome(order, origin, removed, arrival.unit, arrival.planned);
+      replacements.set(arrival.planned, planArrival(arrival.planned, outcome));
+      outcomesById.set(id, outcome);
+      return outcome;
     };
     for (const removed of removals) {
-      const move = findMove(removed);
-      if (move !== undefined) replacements.set(removed, planDeparture(removed, move));
+      const outcome = findOutcome(removed);
+      if (outcome !== undefined) replacements.set(removed, replanRow(removed, outcome));
     }
   }
   const isRacedArrival = (object: PlannedObject): boolean =>
@@ -131,36 +124,40 @@ function decideOutcome(
   { action, removal }: PlannedObject,
   destination: Plan,
   arrival: PlannedObject,
-): Move["outcome"] {
-  if (action !== "delete") return "kept";
+): DeletionOutcome {
+  if (action !== "delete" || removal?.outcome.kind !== "deleted") return { kind: "moved" };
+  const { outcome } = removal;
+  const unit = describeUnitByKind(destination);
+  const deleteAnyway = (createsAgain: boolean): DeletionOutcome => ({
+    ...outcome,
+    destination: { unit, createsAgain },
+  });
   if (startsNothing(destination.decision) || willUnitFail(destination) || destination.objects.some(isCertainFailure))
-    return "deleted";
+    return deleteAnyway(false);
   // A unit cannot take over an object that it fails to apply.
-  if (order.isAfterPruning(destination, origin) || arrival.failsOnlyWhileLive) return "recreated";
+  if (order.isAfterPruning(destination, origin) || arrival.failsOnlyWhileLive) return deleteAnyway(true);
   const isSpared =
-    removal?.sparedBy !== undefined &&
+    removal.sparedBy !== undefined &&
     removal.sparedBy === findDeployer({ controller: destination.unit.deployer })?.kind;
-  if (!isSpared) return order.isAfter(destination, origin) ? "recreated" : "deleted";
-  return order.isCertainlyAfter(origin, destination) ? "kept" : "raced";
-}
-
-function planDeparture(removed: PlannedObject, { outcome, destination }: Move): PlannedObject | undefined {
-  const name = describeUnitByKind(destination);
-  if (outcome === "kept") return undefined;
+  if (!isSpared) return deleteAnyway(order.isAfter(destination, origin));
+  if (order.isCertainlyAfter(origin, destination)) return { kind: "moved" };
   const guarantee = getUnitOrdering(destination.unit)?.isIndependent ? "nothing" : "no dependsOn in the cluster";
-  const condition = `It stays only if ${name} is applied first, which ${guarantee} ensures`;
-  if (outcome === "raced") return { ...removed, timing: { when: "maybe", cause: "race", condition } };
-  return { ...removed, handover: { role: "leaves", unit: name, isRecreated: outcome === "recreated" } };
+  return deleteUnless(`It stays only if ${unit} is applied first, which ${guarantee} ensures`);
 }
 
-function planArrival(object: PlannedObject, { outcome }: Move): PlannedObject {
+/** Whether the object stays if its new unit happens to run first. */
+function isRaced(outcome: DeletionOutcome): boolean {
+  return outcome.kind === "deleted" && outcome.destination === undefined;
+}
+
+function planArrival(object: PlannedObject, outcome: DeletionOutcome): PlannedObject {
   const arrival = { ...object, handover: { role: "arrives" } } as const;
-  if (outcome === "deleted" || (object.action !== "update" && object.action !== "unchanged")) return arrival;
-  const isRaced = outcome === "raced" && !isDeferred(object);
+  const staysDeleted = outcome.kind === "deleted" && outcome.destination?.createsAgain === false;
+  if (staysDeleted || (object.action !== "update" && object.action !== "unchanged")) return arrival;
   // A moved object that is not deleted is still updated, because the new unit rewrites its tracking labels.
   return {
     ...arrival,
-    action: outcome === "kept" ? "update" : "replace",
-    ...(isRaced && { timing: { when: "maybe", cause: "race" } }),
+    action: outcome.kind === "moved" ? "update" : "replace",
+    ...(isRaced(outcome) && !isDeferred(object) && { timing: { when: "maybe", cause: "race" } }),
   };
 }

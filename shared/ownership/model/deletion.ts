@@ -24,8 +24,14 @@ export interface DeletionRow extends Partial<Omit<PrunedObject, "notPrunedReason
 }
 
 export type DeletionOutcome =
-  /** `condition` is a sentence on why the deletion is only possible, unless the row's `cause` says so. */
-  | { readonly kind: "deleted"; readonly isCertain: boolean; readonly condition?: string | undefined }
+  | {
+      readonly kind: "deleted";
+      readonly isCertain: boolean;
+      /** A sentence on why the deletion is only possible, unless the row's `cause` says so. */
+      readonly condition?: string | undefined;
+      /** The unit that applies the object from now on, which does not save it. It may create a new one afterwards. */
+      readonly destination?: { readonly unit: string; readonly createsAgain: boolean };
+    }
   | { readonly kind: "kept"; readonly reason: string }
   /** Another unit has the object now, or the same release has it as a hook. */
   | { readonly kind: "moved" }

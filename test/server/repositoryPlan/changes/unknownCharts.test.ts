@@ -6,10 +6,7 @@
 
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { PlanFinding } from "../../../../server/applyPlan/types/findings.ts";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
-import { withUnknownData } from "../../../../server/repositoryPlan/changes/unknownCharts.ts";
-import { warn } from "../../../../shared/ownership/model/finding.ts";
 import { cli } from "../../../support/cli.ts";
 import { application, fluxKustomization, toYaml } from "../../../support/environments.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
@@ -18,19 +15,24 @@ import { createHistory, type Tree } from "../../../support/reviewedHistory.ts";
 
 type Files = Readonly<Record<string, string>>;
 
-async function review(tree: Files, change: Tree): Promise<JsonReport["findings"]> {
+async function review(tree: Files, change: Tree): Promise<JsonReport> {
   const { code, stdout } = await cli("check -R -f . --base HEAD --changed-since HEAD --fail-on data-loss -o json", {
     cwd: createHistory(tree, change).root,
     variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) },
   });
-  const { findings }: JsonReport = JSON.parse(stdout);
+  const report: JsonReport = JSON.parse(stdout);
+  const { findings } = report;
   expect(findings.filter(({ severity }) => severity === "error")).toEqual([]);
   expect(code).toBe(findings.some(({ dataLoss }) => dataLoss) ? 1 : 0);
-  return findings;
+  return report;
 }
 
 async function listLosses(tree: Files, change: Tree): Promise<readonly string[]> {
-  return (await review(tree, change)).flatMap(({ dataLoss, message }) => (dataLoss ? message : []));
+  return (await review(tree, change)).findings.flatMap(({ dataLoss, message }) => (dataLoss ? message : []));
+}
+
+function listUnknownData({ units }: JsonReport) {
+  return units.flatMap(({ notChecked }) => notChecked).filter(({ reason }) => reason.includes("the data of release db is unknown"));
 }
 
 const chartsUrl = "https://charts.example.com";
@@ -67,15 +69,19 @@ describe("a HelmRelease", () => {
   const edit = (spec: object): Tree => ({ "apps/db.yaml": printRelease({ values: storage, ...spec }) });
 
   test.each<[string, Tree, string]>([
-    ["it is removed", { "apps/db.yaml": undefined }, "may delete HelmRelease shop/db"],
+    ["it is removed", { "apps/db.yaml": undefined }, "the PVCs of release db: they go with HelmRelease shop/db"],
     [
       "it is renamed",
       { "apps/db.yaml": printRelease({ values: storage }, "orders") },
-      "may delete HelmRelease shop/db",
+      "the PVCs of release db: they go with HelmRelease shop/db",
     ],
     ["its Kustomization is removed", { "units/apps.yaml": undefined }, "values of db ask for storage in persistence"],
-    ["its release is renamed", edit({ releaseName: "orders" }), "the release name changes from db to orders"],
-    ["its target namespace changes", edit({ targetNamespace: "store" }), "namespace changes from shop to store"],
+    ["its release is renamed", edit({ releaseName: "orders" }), "the PVCs of release db: it is uninstalled first"],
+    [
+      "its target namespace changes",
+      edit({ targetNamespace: "store" }),
+      "the PVCs of release db: it is uninstalled first",
+    ],
     ["its storage is switched off", edit({ values: noStorage }), "switch off the storage in persistence"],
   ])("may lose data if %s", async (_, change, text) => {
     const losses = await listLosses(tree, change);
@@ -96,7 +102,7 @@ describe("a HelmRelease", () => {
     const print = (interval: string, isEnabled: boolean): string =>
       `${printRelease({}).replace(/^spec: .*\n/m, "")}spec:\n  interval: ${interval}\n  chart: ${JSON.stringify(chart)}\n  values:\n    persistence:\n      enabled: ${isEnabled}\n`;
     const change = { "apps/db.yaml": print("2h", false) };
-    const [loss] = (await review({ ...tree, "apps/db.yaml": print("1h", true) }, change)).filter(
+    const [loss] = (await review({ ...tree, "apps/db.yaml": print("1h", true) }, change)).findings.filter(
       ({ dataLoss }) => dataLoss,
     );
     expect(change["apps/db.yaml"].split("\n")[(loss?.range.start.line ?? 0) - 1]).toContain("enabled: false");
@@ -114,26 +120,26 @@ describe("a HelmRelease", () => {
   test.each<[string, Tree, string]>([
     ["removal", { "apps/db.yaml": undefined }, "removes-object"],
     ["reinstall", { "apps/db.yaml": printRelease({ releaseName: "orders" }) }, "reinstalls-release"],
-  ])("passes without storage, and its %s says that the data is unknown", async (_, change, code) => {
-    expect(await review(createTree({}), change)).toMatchObject([
-      { code, message: expect.stringMatching(/^Apply will .*Its data is unknown.*--fetch/) },
-    ]);
+  ])("passes without storage, and its %s has a gap for its data", async (_, change, code) => {
+    const report = await review(createTree({}), change);
+    expect(report.findings).toMatchObject([{ code, message: expect.stringMatching(/^Apply will /) }]);
+    expect(listUnknownData(report)).toMatchObject([{ cause: "not-fetched" }]);
   });
 
-  test.each<[object, RegExp]>([
-    [{ values: storage }, /^Data loss: .*values of db ask for storage.*--fetch/],
-    [{}, /^Apply may delete .*Its data is unknown.*--fetch/],
-  ])("is judged beside a base that was not fetched: %j", async (spec, pattern) => {
+  test.each<[object, readonly RegExp[], number]>([
+    [{ values: storage }, [/^Data loss: .*values of db ask for storage.*--fetch/], 0],
+    [{}, [], 1],
+  ])("is judged beside a base that was not fetched: %j", async (spec, losses, gapCount) => {
     const list = (...resources: readonly string[]): Files => ({
       "apps/kustomization.yaml": toYaml({
         resources: [...resources, "source.yaml", "https://git.example.com/other/base"],
       }),
     });
-    const findings = await review(
-      { ...createTree(spec), ...list("db.yaml") },
-      { ...list(), "apps/db.yaml": undefined },
+    const report = await review({ ...createTree(spec), ...list("db.yaml") }, { ...list(), "apps/db.yaml": undefined });
+    expect(report.findings.map(({ message }) => message).toSorted()).toEqual(
+      [/^Apply may delete HelmRelease/, ...losses].map((pattern) => expect.stringMatching(pattern)),
     );
-    expect(findings.map(({ message }) => message)).toEqual([expect.stringMatching(pattern)]);
+    expect(listUnknownData(report)).toHaveLength(gapCount);
   });
 
   test.each<[string, Files]>([
@@ -220,35 +226,5 @@ describe.each<[string, (values: object) => { readonly source: object; readonly f
     expect(await listLosses(tree, createTree({ ...storage, replicas: 2 }))).toEqual([]);
     const manual = { syncPolicy: {} };
     expect(await listLosses(createTree(storage, manual), createTree(noStorage, manual))).toEqual([]);
-  });
-});
-
-test("the advice on unknown data keeps the finding's warning of harm", () => {
-  const warning = "Don't force it: that would delete claims";
-  const location = { file: "db.yaml", range: { start: 0, end: 0 } };
-  const finding: PlanFinding = {
-    ...location,
-    ...warn(warning),
-    code: "removes-object",
-    severity: "warning",
-    verdict: "changes",
-    detail: "delete HelmRelease db",
-    message: "",
-    path: [],
-    ordinal: 0,
-    related: [],
-    managers: [],
-    certainty: { kind: "certain" },
-  };
-  const owner = { apiVersion: "helm.toolkit.fluxcd.io/v2", kind: "HelmRelease", namespace: "shop", name: "db" };
-  const problem = {
-    ...location,
-    code: "remote",
-    message: "its chart is not fetched",
-    nextStep: "Add --fetch",
-  } as const;
-  expect(withUnknownData(finding, [{ name: "db", owner, problem, storage: [] }])).toMatchObject({
-    advice: `${warning}. To see what is deleted: add --fetch`,
-    warnings: [warning],
   });
 });
