@@ -57,12 +57,12 @@ export async function deployScene(bench: Bench, name: string, scene: Scene): Pro
   return { ...scene, name, folder: path.join(bench.root, name), kubeconfig };
 }
 
-function readOpenFile({ folder, openFile, typesAfter, conflictAt }: DeployedScene) {
+function readOpenFile({ folder, openFile, typesAfter, typesFrom, conflictAt }: DeployedScene) {
   const file = path.join(folder, openFile);
   const uri = pathToFileURL(file).href;
   const text = readFileSync(file, "utf8");
   const document = TextDocument.create(uri, "yaml", 1, text);
-  const offset = text.indexOf(typesAfter) + typesAfter.length;
+  const offset = text.indexOf(typesAfter, typesFrom) + typesAfter.length;
   const range = { start: document.positionAt(offset), end: document.positionAt(offset + 1) };
   let version = 1;
   return {

@@ -12,6 +12,8 @@ export interface Scene {
   readonly openFile: string;
   /** The character after this text of the open file is typed over. */
   readonly typesAfter: string;
+  /** The offset from which `typesAfter` is searched. */
+  readonly typesFrom?: number;
   /** The text of the open file on which quick fixes are asked for. */
   readonly conflictAt: string;
   /** Set if the editor may show no finding, as in a base of too many overlays. */
@@ -197,10 +199,14 @@ function createOverlays(size: number): Scene {
 
 /** Somebody else's manifests, followed by a ConfigMap with a conflict. The typing is in one of theirs. */
 export function createGivenScene(text: string): Scene {
-  const typesAfter = [...text.slice(text.length / 2).matchAll(/^ +(?:description|image): (?=[A-Za-z])/gm)][0]?.[0];
+  const middle = text.indexOf("\n", text.length / 2);
+  const typed = /^ +(?:description|image): (?=[A-Za-z])/m.exec(text.slice(middle));
   const change = patch("configmap/contested", "merge", { data: { contested: "live" } });
   const conflict = printConfigMap("contested", "  contested: file\n");
-  return toManifestScene(`${text}\n${conflict}`, change, typesAfter ?? "contested: fil", "contested: f");
+  return {
+    ...toManifestScene(`${text}\n${conflict}`, change, typed?.[0] ?? "contested: fil", "contested: f"),
+    typesFrom: middle + (typed?.index ?? 0),
+  };
 }
 
 interface Shape {
