@@ -14,6 +14,7 @@
 
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupByEachKey } from "../../../shared/util/collections.ts";
+import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
   createGeneratorStatus,
@@ -26,9 +27,10 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
+import { isLeftOutOfSource } from "../changes/unitUse.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { createRootFinder, getDestinationId } from "../placement/environments.ts";
-import { getOrAddSelection, traverseUnits } from "../selection/unitTree.ts";
+import { getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { applyUnit } from "./applyBase.ts";
 import { describeUnrendered, mayHideDeclaration, wasUnrendered } from "./baseGaps.ts";
 import { applyLastBuilds } from "./lastBuilds.ts";
@@ -50,7 +52,14 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
   // still meets the objects that the first declaration deployed.
   const findPredecessor = (unit: ApplyUnit): ApplyUnit | undefined =>
     findFormerUnit(unit) ?? changes.findNamesake(unit);
-  const formerUnits = headUnits.filter(isAffected).flatMap((unit) => findPredecessor(unit) ?? []);
+  // The base has deployed nothing of a unit whose deployer object the change starts to list.
+  const isNewlyListed = (unit: ApplyUnit): boolean => {
+    const former = findPredecessor(unit);
+    return former !== undefined && isUnlisted(base, former) && !isUnlisted(head, unit);
+  };
+  const formerUnits = headUnits
+    .filter((unit) => isAffected(unit) && !isNewlyListed(unit))
+    .flatMap((unit) => findPredecessor(unit) ?? []);
   const roots = new Map(formerUnits.map((unit) => [unit.id, getOrAddSelection(base, unit)]));
   const droppedIds = new Set(changes.droppedIds);
   const appliedById = new Map<string, AppliedUnit>();
@@ -182,6 +191,12 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       listControllers,
     };
   };
+}
+
+function isUnlisted(tree: UnitTree, unit: ApplyUnit): boolean {
+  return listUnitAndAncestors(unit).some(
+    ({ deployer, declaredAt }) => deployer !== undefined && isLeftOutOfSource(tree, declaredAt.file),
+  );
 }
 
 function withStatus({ key, value }: AppliedObject, status: Value | undefined): AppliedObject {

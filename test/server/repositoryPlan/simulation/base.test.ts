@@ -246,6 +246,30 @@ describe("Flux", () => {
   });
 });
 
+describe("a Kustomization that the change starts to list", () => {
+  const before = {
+    "clusters/apps.yaml": flux("apps"),
+    "apps/kustomization.yaml": "namespace: shop\nresources: []\n",
+    "apps/web/ks.yaml": flux("web", "apps/web/app").replace(", namespace: shop", ""),
+    "apps/web/app/settings.yaml": settings("a"),
+    "apps/web/app/claim.yaml": claim("1Gi"),
+  };
+  const listed = { "apps/kustomization.yaml": "namespace: shop\nresources: [web/ks.yaml]\n" };
+
+  test("creates its objects, and shares them with no other", async () => {
+    expect(await planAfter(before, listed)).toEqual([
+      "apps: create Kustomization web",
+      "web: create ConfigMap settings",
+      "web: create PersistentVolumeClaim data",
+    ]);
+  });
+
+  test("may still delete a claim, since it may have been applied by hand", async () => {
+    const plan = await planAfter(before, { ...listed, "apps/web/app/claim.yaml": undefined });
+    expect(plan).toContain("warning removes-object (data loss)");
+  });
+});
+
 test("Argo CD deletes the Applications that a set no longer generates", async () => {
   const spec = `spec:
   generators: [{git: {directories: [{path: "apps/*"}]}}]
