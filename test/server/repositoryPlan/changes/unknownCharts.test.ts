@@ -32,7 +32,9 @@ async function listLosses(tree: Files, change: Tree): Promise<readonly string[]>
 }
 
 function listUnknownData({ units }: JsonReport) {
-  return units.flatMap(({ notChecked }) => notChecked).filter(({ reason }) => reason.includes("the data of release db is unknown"));
+  return units
+    .flatMap(({ notChecked }) => notChecked)
+    .filter(({ reason }) => reason.includes("the data of release db is unknown"));
 }
 
 const chartsUrl = "https://charts.example.com";
