@@ -60,7 +60,10 @@ export function quoteAsGo(text: string): string {
 /** Matches nearly all names in a path, much faster than a pattern with Unicode's classes. */
 const plainTextPattern = /^[\w./-]*$/;
 
-/** Code points added after Unicode 15, the version that Go 1.26 uses. The ranges include unassigned code points. */
+/**
+ * Code points added after Unicode 15, the version of Go 1.26, with which Kubernetes 1.37 is released. The ranges include
+ * unassigned code points.
+ */
 const postUnicode15Ranges =
   "88f-897 c5c cdc 1acf-1aeb 1b4e-1b4f 1b7f 1c89-1c8a 20c1 2427-2429 2b96 2ffc-2fff 31e4-31ef a7cb-a7cf a7d2 a7d4 a7da-a7f1 " +
   "fbc3-fbd2 fd90-fd91 fdc8-fdce 105c0-105f3 10940-10959 10d40-10d8f 10ec2-10efc 11380-113e2 116d0-116e3 11b60-11bf9 11db0-11de9 " +

@@ -21,7 +21,7 @@ mkdir -p "$cache/src" "$bin"
 cd "$cache/src"
 module=$(go mod download -json "k8s.io/kubernetes@v$version" | sed -n 's/.*"Dir": "\(.*\)",/\1/p')
 {
-  printf 'module example.invalid/kube\n\ngo 1.26.0\n\nrequire k8s.io/kubernetes v%s\n\n' "$version"
+  printf 'module example.invalid/kube\n\ngo 1.27.0\n\nrequire k8s.io/kubernetes v%s\n\n' "$version"
   # Kubernetes replaces its staging modules by relative folders; from outside they are modules of version 0.x.
   sed -n "s#^[[:space:]]*\(k8s.io/[a-z-]*\) => ./staging.*#replace \1 => \1 v0.${version#1.}#p" "$module/go.mod"
 } >go.mod

@@ -22,8 +22,6 @@ hash=$({ cat go.mod go.sum; [ "$package" != . ] || cat main.go; } | sha256sum | 
 program="${KUBE_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/kubernetes-field-ownership}/${1##*/}-$hash/$2"
 if [ ! -x "$program" ]; then
   . "$tests/support/useGo.sh"
-  # Argo CD needs a newer Go than the other programs. The go command downloads it, and only this build uses it.
-  if grep -q '^go 1\.27' go.mod; then export GOTOOLCHAIN=go1.27.3; fi
   echo "buildProgram.sh: building $program (a few minutes the first time)" >&2
   mkdir -p "$(dirname "$program")"
   go build -gcflags="$gcflags" -ldflags='-s -w' -o "$program.$$" "$package" >&2

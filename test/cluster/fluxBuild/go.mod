@@ -1,6 +1,6 @@
 module example.invalid/fluxbuild
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/fluxcd/pkg/kustomize v1.41.0
