@@ -42,7 +42,8 @@ function optionsOf([name, entry]) {
     bundle: true,
     platform: "node",
     format: "cjs",
-    target: "node20",
+    // The extension runs on the Node.js of VS Code, and shares its code with the command line.
+    target: "node22",
     // `import()` becomes `require`, because the standalone executable cannot run it. Each module that it reaches is
     // wrapped in a function and parsed twice, so it pays only for a small part that is slow to load, such as TLS.
     supported: { "dynamic-import": false },

@@ -76,7 +76,7 @@ export function readTextIfExists(file: vscode.Uri): Thenable<string | undefined>
 export function listEnclosingFolders(file: vscode.Uri): readonly vscode.Uri[] {
   const root = vscode.workspace.getWorkspaceFolder(file)?.uri.path;
   const folders: vscode.Uri[] = [];
-  for (let folder = file; root !== undefined && folder.path.length > root.length; ) {
+  for (let folder = file; root !== undefined && folder.path.length > root.length;) {
     folder = vscode.Uri.joinPath(folder, "..");
     folders.push(folder);
   }

@@ -4,9 +4,8 @@
  * FOLDER, by default dist/release.
  */
 import { execFileSync } from "node:child_process";
-import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { fileURLToPath } from "node:url";
 import { kubectlCompleterName } from "../server/cli/completion/protocol.ts";
 import { withTemporaryFolder } from "../server/io/files/temporaryFolder.ts";
 import { copyPackagedFiles } from "./packagedFiles.ts";
@@ -25,19 +24,17 @@ const platform: Platform = {
   os: process.platform === "win32" ? "windows" : process.platform,
   arch: process.arch === "x64" ? "amd64" : process.arch,
 };
-/** The text in Node's executable that postject switches on, from Node's documentation. */
-const sentinelFuse = "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2";
 
 function run(folder: string, program: string, ...args: readonly string[]): string {
   return execFileSync(program, args, { cwd: folder, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
 }
 
-function writeBlob(folder: string): string {
+function buildExecutable(folder: string, name: string): void {
   writeFileSync(path.join(folder, "version"), packageInfo.version);
   copyFileSync(path.join(root, "dist/commands.cjs"), path.join(folder, "commands.cjs"));
   const config = {
     main: "commands.cjs",
-    output: "sea.blob",
+    output: name,
     // `server/cli/process/installation.ts` reads these.
     assets: { version: "version", "server.cjs": path.join(root, "dist/server.cjs") },
     useCodeCache: true,
@@ -46,31 +43,9 @@ function writeBlob(folder: string): string {
     execArgvExtension: "none",
   };
   writeFileSync(path.join(folder, "sea.json"), JSON.stringify(config));
-  run(folder, process.execPath, "--experimental-sea-config", "sea.json");
-  return config.output;
-}
-
-function buildExecutable(folder: string, name: string): void {
-  const file = path.join(folder, name);
-  const isMac = platform.os === "darwin";
-  copyFileSync(process.execPath, file);
-  chmodSync(file, 0o755);
-  if (isMac) run(folder, "codesign", "--remove-signature", name);
-  const postject = fileURLToPath(import.meta.resolve("postject/dist/cli.js"));
-  const segmentArgs = isMac ? ["--macho-segment-name", "NODE_SEA"] : [];
-  run(
-    folder,
-    process.execPath,
-    postject,
-    name,
-    "NODE_SEA_BLOB",
-    writeBlob(folder),
-    "--sentinel-fuse",
-    sentinelFuse,
-    ...segmentArgs,
-  );
-  if (isMac) run(folder, "codesign", "--sign", "-", name);
-  const answer = run(folder, file, "--version").trim();
+  run(folder, process.execPath, "--build-sea", "sea.json");
+  if (platform.os === "darwin") run(folder, "codesign", "--force", "--sign", "-", name);
+  const answer = run(folder, path.join(folder, name), "--version").trim();
   if (answer !== `kubectl-ownership ${packageInfo.version}`)
     throw new Error(`the executable answers --version with "${answer}"`);
 }

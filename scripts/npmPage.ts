@@ -9,7 +9,7 @@ const installSection = `## Install
 npm install --global ${packageInfo.name}
 \`\`\`
 
-It needs Node.js 20.18, or 22.9 or newer. kubectl finds it as the plugin \`kubectl ownership\`, and it also runs alone as \
+It needs Node.js 26 or newer. kubectl finds it as the plugin \`kubectl ownership\`, and it also runs alone as \
 \`kubectl-ownership\`. The manual is in the package's \`docs\` folder.
 
 `;

@@ -163,9 +163,7 @@ export interface ProjectConfigEditsParams {
   readonly chosen: ProjectConfigChoice;
 }
 export type ProjectConfigChoice =
-  | StatusMenuChoice
-  | DeploymentChoice
-  | { readonly roles: Readonly<Record<string, ChosenRole>> };
+  StatusMenuChoice | DeploymentChoice | { readonly roles: Readonly<Record<string, ChosenRole>> };
 export type ChosenRole = "controller" | "deployer" | "hand";
 export type ProjectConfigEditsResponse = readonly (TextRange & { readonly newText: string })[] | null;
 
@@ -295,8 +293,7 @@ export interface PlannedDryRun {
 }
 /** The confirmation prompt, or why no dry run can be sent. */
 export type DryRunPlanResponse =
-  | { readonly question: string; readonly detail: string; readonly plan: PlannedDryRun }
-  | { readonly problem: string };
+  { readonly question: string; readonly detail: string; readonly plan: PlannedDryRun } | { readonly problem: string };
 export interface DryRunResponse {
   /** The result of the dry run, in one sentence. */
   readonly summary: string;

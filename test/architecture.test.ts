@@ -69,7 +69,7 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/fieldDiff.ts": ["shared/intents.ts"],
   "shared/protocol/": ["shared/fieldDiff.ts", "shared/intents.ts", "shared/messages.ts"],
   "shared/settings.ts": [],
-  "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/", "tar", "tar/parse"],
+  "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/", "tar/core/raw"],
   ...Object.fromEntries(checksLayers.map((layer, index) => [layer, [...belowChecks, ...checksLayers.slice(0, index)]])),
   "server/desiredState/": [...foundation, "server/checks/"],
   "server/applyPlan/": [...foundation, "server/checks/", "server/desiredState/"],
@@ -270,7 +270,7 @@ test("there are no import cycles, type imports included", () => {
     sources.map((file) => [file, importsOf(file).filter((imported) => sources.includes(imported))]),
   );
   // A file that imports none of the remaining files cannot be part of a cycle.
-  for (let before = 0; before !== imports.size; ) {
+  for (let before = 0; before !== imports.size;) {
     before = imports.size;
     for (const [file, imported] of imports) if (!imported.some((one) => imports.has(one))) imports.delete(file);
   }

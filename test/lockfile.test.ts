@@ -27,11 +27,15 @@ function resolve(from: string, name: string): LockedPackage | undefined {
   );
 }
 
+/** These add a feature on one platform, and are no builds of their user. */
+const platformExtras = ["fsevents", "napi-windows-process-start-time"];
+
 /** The packages that choose a native program among their optional dependencies, with all of their builds. */
 const nativeBuilds = locations.flatMap((location) => {
-  const names = Object.keys(packages[location]?.optionalDependencies ?? {});
-  // fsevents is an extra for macOS, and no build of its user.
-  return names.length > 1 ? { location, builds: names.map((name) => resolve(location, name)) } : [];
+  const names = Object.keys(packages[location]?.optionalDependencies ?? {}).filter(
+    (name) => !platformExtras.includes(name),
+  );
+  return names.length > 0 ? { location, builds: names.map((name) => resolve(location, name)) } : [];
 });
 
 test("each native build is locked with a checksum", () => {
@@ -62,8 +66,8 @@ describe.each(["linux x64", "linux arm64", "darwin arm64", "darwin x64", "win32 
     expect(nativeBuilds.filter((one) => !hasBuild(one)).map(({ location }) => location)).toEqual([]);
   });
 
-  test("one Node 24 is installed, and only for development", () => {
+  test("one Node 26 is installed, and only for development", () => {
     const nodes = Object.values(packages).filter((locked) => locked.bin?.node !== undefined && fits(locked));
-    expect(nodes).toMatchObject([{ version: expect.stringMatching(/^24\./), dev: true }]);
+    expect(nodes).toMatchObject([{ version: expect.stringMatching(/^26\./), dev: true }]);
   });
 });

@@ -16,7 +16,7 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  # The README's commands, on the oldest Node.js that it names.
+  # The README's commands, on each platform.
   test:
     strategy:
       fail-fast: false
@@ -30,7 +30,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       - run: npm ci && npm run demo
       - run: npm test
@@ -49,11 +49,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
@@ -72,7 +72,7 @@ jobs:
   everything:
     runs-on: ubuntu-latest
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The controllers run in a network namespace of their own, which takes these two capabilities.
       options: --init --shm-size=1g --cap-add SYS_ADMIN --cap-add NET_ADMIN
     timeout-minutes: 180
@@ -82,7 +82,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:

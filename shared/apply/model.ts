@@ -69,8 +69,7 @@ export interface ServerSideApplyRequest {
 
 /** Whether a prediction is certain, or depends on information that only the API server has. */
 export type PredictionCertainty =
-  | { readonly kind: "certain" }
-  | { readonly kind: "serverDecides"; readonly reason: string };
+  { readonly kind: "certain" } | { readonly kind: "serverDecides"; readonly reason: string };
 
 /** A field that the apply would change but another field manager owns. */
 export interface Conflict {

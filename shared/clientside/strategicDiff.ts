@@ -227,7 +227,7 @@ function pairByKeyText<T>(
   right: readonly ItemWithKeyText<T>[],
   visit: (a?: T, b?: T) => void,
 ): void {
-  for (let i = 0, j = 0; i < left.length || j < right.length; ) {
+  for (let i = 0, j = 0; i < left.length || j < right.length;) {
     const leftEntry = left[i];
     const rightEntry = right[j];
     const order =

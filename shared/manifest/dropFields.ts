@@ -120,7 +120,7 @@ function listOccurrencesToRemove(
 /** Removes the entry, then every occurrence of each parent that becomes empty. */
 function removeOccurrence(occurrence: FieldOccurrence, removedEntries: RemovedEntryTracker): void {
   removeEntries(occurrence, [occurrence.entry], removedEntries);
-  for (let currentOccurrence = occurrence; removedEntries.areAllEntriesRemoved(currentOccurrence.container); ) {
+  for (let currentOccurrence = occurrence; removedEntries.areAllEntriesRemoved(currentOccurrence.container);) {
     if (currentOccurrence.parent === undefined) throw new RemovalRefusedError("nothing of the object would be left");
     currentOccurrence = currentOccurrence.parent;
     const { container, entry } = currentOccurrence;

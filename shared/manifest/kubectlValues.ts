@@ -136,12 +136,7 @@ export function findMetadataTypeError(object: Value): MetadataProblem | undefine
  * other key.
  */
 type ExpectedJsonShape =
-  | "string"
-  | "boolean"
-  | "integer"
-  | "time"
-  | [ExpectedJsonShape]
-  | { readonly [key: string]: ExpectedJsonShape };
+  "string" | "boolean" | "integer" | "time" | [ExpectedJsonShape] | { readonly [key: string]: ExpectedJsonShape };
 
 const typeAndObjectMetaShape: ExpectedJsonShape = {
   apiVersion: "string",

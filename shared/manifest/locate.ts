@@ -358,7 +358,7 @@ function findPathInMergeKeyEntry(
 /** The innermost node around an offset that an alias refers to. */
 function findAnchoredNode(root: YamlNode, offset: number): YamlNode | undefined {
   let anchoredNode: YamlNode | undefined;
-  for (let node: YamlNode | undefined = root; node !== undefined; ) {
+  for (let node: YamlNode | undefined = root; node !== undefined;) {
     if (node.uses.length > 0) anchoredNode = node;
     const entries: readonly CollectionEntry[] = node.kind === "map" || node.kind === "list" ? node.entries : [];
     node = entries.find(({ value }) => value.start <= offset && offset <= value.end)?.value;

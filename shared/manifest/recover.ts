@@ -18,7 +18,7 @@ const maxRecoverableLength = 128 * 1024;
 export function recoverFromSyntaxErrors(text: string): TextWithErrorsBlanked | undefined {
   if (text.length > maxRecoverableLength) return undefined;
   let currentAttempt: ParseAttempt = { text, gaps: [], error: findParseError(text) };
-  for (let attemptCount = 0; currentAttempt.error !== undefined; ) {
+  for (let attemptCount = 0; currentAttempt.error !== undefined;) {
     let bestAttempt: ParseAttempt | undefined;
     for (const suspectRange of listSyntaxErrorCandidateRanges(currentAttempt.text, currentAttempt.error.start)) {
       if (attemptCount++ === maxParseAttempts) return undefined;

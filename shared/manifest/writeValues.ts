@@ -125,7 +125,7 @@ function skipTrailingComments({ text, root }: YamlSource, map: CollectionNode, f
   const lastValue = map.entries.at(-1)?.value;
   const listIndent = lastValue?.kind === "list" && !lastValue.flow ? indent : Number.POSITIVE_INFINITY;
   let end = from;
-  for (let lineEnd = from; text.includes("\n", lineEnd); ) {
+  for (let lineEnd = from; text.includes("\n", lineEnd);) {
     const lineStart = text.indexOf("\n", lineEnd) + 1;
     lineEnd = endOfLine(text, lineStart);
     const line = text.slice(lineStart, lineEnd);

@@ -18,15 +18,7 @@ import { isBareFlag } from "../util/arguments.ts";
  * - `opaque`: a schema or ciphertext.
  */
 export type Secrecy =
-  | "password"
-  | "credential"
-  | "login"
-  | "account"
-  | "related"
-  | "identifier"
-  | "reference"
-  | "opaque"
-  | "plain";
+  "password" | "credential" | "login" | "account" | "related" | "identifier" | "reference" | "opaque" | "plain";
 
 const fragmentPattern =
   /pass|pwd|pw(?![a-z\d-])|secret|token|credential|creds|key|cert|salt|auth|licen[cs]e|dsn|private/i;

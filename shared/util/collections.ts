@@ -1,4 +1,4 @@
-/** General algorithms on lists and maps, which the standard library of Node 20 lacks. */
+/** General algorithms on lists and maps that the standard library lacks. */
 
 /** Binary search for the first index at which a monotonic predicate holds. */
 export function binarySearch(from: number, to: number, predicate: (index: number) => boolean): number {
@@ -12,16 +12,9 @@ export function binarySearch(from: number, to: number, predicate: (index: number
   return low;
 }
 
-/** `Map.groupBy`, which Node 20 lacks. Groups and their items keep their order. */
+/** `Map.groupBy`, with a type that says that no group is empty. */
 export function groupBy<Item, Key>(items: Iterable<Item>, getKey: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
-  const groups = new Map<Key, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = getKey(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
+  return Map.groupBy(items, (item) => getKey(item)) as Map<Key, [Item, ...Item[]]>;
 }
 
 /** Compares two lists item by item. A list that is a strict prefix of the other sorts first. */

@@ -35,7 +35,7 @@ function isRunning(pid: number): boolean {
 
 export async function waitUntilIdle(pid: number): Promise<void> {
   let activityMs = readActivityMs(pid);
-  for (let quietMs = 0; quietMs < idleMs; ) {
+  for (let quietMs = 0; quietMs < idleMs;) {
     await sleep(pollMs);
     const before = activityMs;
     activityMs = readActivityMs(pid);

@@ -215,15 +215,7 @@ interface Shape {
 }
 
 type ShapeName =
-  | "objects"
-  | "items"
-  | "keys"
-  | "variables"
-  | "conflicts"
-  | "values"
-  | "templates"
-  | "overlays"
-  | "fields";
+  "objects" | "items" | "keys" | "variables" | "conflicts" | "values" | "templates" | "overlays" | "fields";
 
 /** What grows, with its usual size. */
 export const shapes: Readonly<Record<ShapeName, Shape>> = {

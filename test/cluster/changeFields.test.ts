@@ -1,7 +1,7 @@
 /** Setting and removing any field of an overlay or a chart, rendered by the real kubectl and Helm. */
 
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import type { Effect } from "../../server/applyPlan/edits/judge/policy.ts";
 import { fromPlainJson, isCollection, isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
@@ -42,7 +42,7 @@ function withoutEmptyValues(value: Value): Value {
 
 test("an overlay renders the intended object, and a shared base stays as it is", async () => {
   await fc.assert(
-    fc.asyncProperty(randomChange, fc.boolean(), async ({ text, change: field, expected }, isShared) => {
+    fc.property(randomChange, fc.boolean(), async ({ text, change: field, expected }, isShared) => {
       const { result, texts, after } = await change({
         ...inOverlay(text, isShared),
         kind: "Pod",

@@ -4,7 +4,7 @@
  * the values with the `yaml` package, and asks the real server. `PROPERTY_SEED` draws others.
  */
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
 import { parse } from "yaml";
@@ -38,16 +38,18 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([...editors.values()].map((editor) => editor.stop())));
 
-const draws = fc.sample(
-  fc.record({
-    drawn: decorations,
-    client: fc.constantFrom("extension", "plain client"),
-    method: fc.constantFrom("server-side", "server-side", "client-side"),
-    manager: fc.constantFrom("kubectl-edit", "tuner"),
-    newline: fc.constantFrom("\n", "\n", "\r\n"),
-    picks: fc.array(fc.nat(), { minLength: 3, maxLength: 5 }),
-  }),
-  { seed: Number(process.env.PROPERTY_SEED ?? 1), numRuns: 24, unbiased: true },
+const draws = await fc.sample(
+  fc.noBias(
+    fc.record({
+      drawn: decorations,
+      client: fc.constantFrom("extension", "plain client"),
+      method: fc.constantFrom("server-side", "server-side", "client-side"),
+      manager: fc.constantFrom("kubectl-edit", "tuner"),
+      newline: fc.constantFrom("\n", "\n", "\r\n"),
+      picks: fc.array(fc.nat(), { minLength: 3, maxLength: 5 }),
+    }),
+  ),
+  { seed: Number(process.env.PROPERTY_SEED ?? 1), numRuns: 24 },
 );
 
 const removesAll = ({ data }: CodeAction): boolean => data?.fix === "remove-unowned";

@@ -4,7 +4,7 @@
  *
  * @module-tag nightly
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ApplyOutcome } from "../../shared/apply/model.ts";
@@ -36,7 +36,7 @@ test.each(everyKind)(
   "random applies of $apiVersion $kind are predicted as the server answers",
   async (kind) => {
     const before = answers.accepted;
-    for (const steps of fc.sample(randomSteps(kind), { seed, numRuns })) {
+    for (const steps of await fc.sample(randomSteps(kind), { seed, numRuns })) {
       for (const step of steps) await play(kind, step);
     }
     // Otherwise the test would prove nothing.

@@ -4,7 +4,7 @@
  *
  * @module-tag nightly
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
@@ -44,7 +44,7 @@ async function tryCreate(object: ClusterObject): Promise<ClusterReply> {
 async function drawObjects(name: string): Promise<readonly ClusterObject[]> {
   const objects: ClusterObject[] = [];
   for (const kind of kinds) {
-    for (const [step] of fc.sample(randomSteps(kind), {
+    for (const [step] of await fc.sample(randomSteps(kind), {
       seed: name.length + Number(process.env.SEED ?? 0),
       numRuns: 5,
     })) {

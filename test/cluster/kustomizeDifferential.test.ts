@@ -6,7 +6,7 @@
  */
 
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { createKustomizeRenderer } from "../../server/desiredState/render/kustomize/renderer.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
@@ -53,7 +53,7 @@ test("the tree without mutations is built in process", async () => {
 
 test.for(pitfalls)("%s with %j", (mutation) => expectAgreement(mutateTree([mutation])));
 
-for (const mutations of fc.sample(mutationLists, { numRuns, seed }))
+for (const mutations of await fc.sample(mutationLists, { numRuns, seed }))
   test(`random case ${JSON.stringify(mutations)}`, () => expectAgreement(mutateTree(mutations)));
 
 test("the usual patches of custom resources are applied in process", async () => {
@@ -61,5 +61,5 @@ test("the usual patches of custom resources are applied in process", async () =>
   await expectAgreement(createPatchedTree(usualPatches));
 });
 
-for (const patchCase of fc.sample(patchCases, { numRuns: Math.ceil(numRuns / 3), seed }))
+for (const patchCase of await fc.sample(patchCases, { numRuns: Math.ceil(numRuns / 3), seed }))
   test(`random patches ${JSON.stringify(patchCase)}`, () => expectAgreement(createPatchedTree(patchCase)));

@@ -86,7 +86,7 @@ interface JsonFinding {
   readonly message: string;
 }
 
-const cases = drawCases().map((markerCase, index) => {
+const cases = (await drawCases()).map((markerCase, index) => {
   const { style, isServerSide, clone } = markerCase;
   const fate = style.isSentAsWritten ? "sent as written" : "filled in";
   const name = `${index}: ${printMarker(style, "TAG")}, ${fate}, ${isServerSide ? "server" : "client"}-side, clone ${clone}`;

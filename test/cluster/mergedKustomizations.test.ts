@@ -1,7 +1,7 @@
 /** Kustomizations that share a run of kustomize get the objects, in the order, or the error of a run of their own. */
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { createKustomizeRenderer } from "../../server/desiredState/render/kustomize/renderer.ts";
 import { folderWith } from "../support/folder.ts";
@@ -86,6 +86,6 @@ test("applications with the same names and generators share a few runs", async (
 });
 
 test("unusual, broken and random kustomizations render among ordinary ones as they do alone", async () => {
-  const randomTrees = fc.sample(mutationLists, { numRuns, seed }).map(mutateTree);
+  const randomTrees = (await fc.sample(mutationLists, { numRuns, seed })).map(mutateTree);
   await expectSameAsAlone([...ordinaryTrees, ...unusualTrees, ...randomTrees], "objects");
 });

@@ -1,5 +1,5 @@
 /** Simple kustomization trees with a few mistakes and unusual spellings each. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 type Tree = Readonly<Record<string, string>>;
 

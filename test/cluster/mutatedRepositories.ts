@@ -3,7 +3,7 @@
  * moved.
  */
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export type Tree = Readonly<Record<string, string>>;
 

@@ -2,7 +2,7 @@
  * Trees whose patches set fields of a custom resource, with the spellings and shapes at which kustomize differs from a
  * plain merge.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export interface PatchCase {
   /** A line in the spec of the patched object. */

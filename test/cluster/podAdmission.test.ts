@@ -1,5 +1,5 @@
 /** Generated pods under generated policies: we must object to exactly those that the server refuses in a dry run. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { fromPlainJson } from "../../shared/fieldpath/value.ts";
 import { findResourceViolations } from "../../shared/ownership/refusals/admission/podResources.ts";
@@ -83,7 +83,7 @@ test.each(standards)(
     const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name, labels } };
     await cluster.create(namespace);
     const answers = new Set<number>();
-    for (const pod of fc.sample(securedPod.map(toPod), { seed: seed + name.length, numRuns: 60 })) {
+    for (const pod of await fc.sample(securedPod.map(toPod), { seed: seed + name.length, numRuns: 60 })) {
       const { status, text } = await createInDryRun(name, pod);
       // An invalid pod never reaches admission.
       if (status === 422) continue;
@@ -174,7 +174,7 @@ test.each<{
       });
     }
     const answers = new Set<boolean>();
-    for (const pod of fc.sample(sizedPod.map(toPod), { seed: seed + index, numRuns: 40 })) {
+    for (const pod of await fc.sample(sizedPod.map(toPod), { seed: seed + index, numRuns: 40 })) {
       const { status, text } = await createInDryRun(namespace, pod);
       const violations = findResourceViolations(
         toTemplate(pod),

@@ -1,5 +1,5 @@
 /** Random objects of a few kinds. There are few names and values, so that managers often set the same fields. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 type Random = fc.Arbitrary<unknown>;
 type Fields = Readonly<Record<string, Random>>;

@@ -4,7 +4,7 @@
  *
  * @module-tag nightly
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { predictionOf } from "./ask.ts";
 import { define, playWrite, verdictOf } from "./play.ts";
@@ -26,7 +26,7 @@ interface Run {
 test.each(randomKinds)("conflicts after random writes are predicted with the server's message: $kind", async (kind) => {
   if (kind.kind === "Widget") await define(cluster, widgets);
   const answers = { refused: 0, accepted: 0 };
-  for (const { history, manifest, manager } of fc.sample(runs(kind), { seed, numRuns: runsPerKind })) {
+  for (const { history, manifest, manager } of await fc.sample(runs(kind), { seed, numRuns: runsPerKind })) {
     const refusedWrites: string[] = [];
     for (const write of history)
       await playWrite(cluster, write, JSON.parse(manifest)).catch((error) => refusedWrites.push(`${error}`));

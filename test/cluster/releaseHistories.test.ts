@@ -20,7 +20,7 @@ import { sharedServer } from "./sharedServer.ts";
 
 const histories = sampleInShortRun(
   "histories of a release",
-  drawHistories(150).map((history, index) => ({ ...history, index })),
+  (await drawHistories(150)).map((history, index) => ({ ...history, index })),
   25,
 );
 const notChecked: number[] = [];

@@ -3,7 +3,7 @@
  * apply succeeds, the live value stays, and the file still creates the object. The light bulb must offer Remove exactly
  * then, wherever the caret is in the field. `PROPERTY_SEED` draws others.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CodeAction, Diagnostic, Position } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
@@ -151,7 +151,7 @@ test.each(shapes)("Remove is offered exactly where it works: %s", async (shape) 
     manager: fc.constantFrom("kubectl-edit", "spot-operator", "tuner", "kube-controller-manager"),
     wasApplied: fc.boolean(),
   });
-  for (const [index, draw] of fc.sample(draws, { seed, numRuns: drawsPerShape, unbiased: true }).entries()) {
+  for (const [index, draw] of (await fc.sample(fc.noBias(draws), { seed, numRuns: drawsPerShape })).entries()) {
     const { field } = draw;
     const object = await playDraw(draw, `remove-${shape.replace(" ", "-")}-${index}`);
     const works = await doesRemovalWork(withoutField(object, field.keys), field);

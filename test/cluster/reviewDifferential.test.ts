@@ -8,7 +8,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
@@ -194,7 +194,7 @@ async function expectFaithfulReview(layout: Layout, before: Tree, after: Tree): 
     ).toEqual([]);
 }
 
-for (const [index, { layout, mutations }] of fc.sample(changes, { numRuns, seed }).entries()) {
+for (const [index, { layout, mutations }] of (await fc.sample(changes, { numRuns, seed })).entries()) {
   const before = generateRepository(layout);
   let after = before;
   const steps = mutations.map((mutation) => {

@@ -103,7 +103,7 @@ function isTrue({ before, time, isRollback }: JsonLastChange, truth: TrueChange 
 
 test("no former value or date is false, and nine of ten changes that the revisions hold are shown", async () => {
   const seed = Number(process.env.PROPERTY_SEED ?? 1);
-  const histories = sampleInShortRun("histories", drawHistories(100, seed), 5);
+  const histories = sampleInShortRun("histories", await drawHistories(100, seed), 5);
   const cases = histories.map((history, index) => ({
     history,
     workload: { kind: history.kind, name: `app-${index}`, namespace: `team-${Math.floor(index / 4)}` },

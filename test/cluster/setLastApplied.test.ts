@@ -6,7 +6,7 @@
  * @module-tag nightly
  */
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { stringify } from "yaml";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
@@ -78,9 +78,9 @@ const edits: readonly { readonly name: string; readonly needsPipeline?: true; ed
   },
 ];
 
-const histories = fc.sample(
-  fc.record({ isOverlay: fc.boolean(), pending: fc.subarray([...edits], { maxLength: 3 }) }),
-  { seed: Number(process.env.PROPERTY_SEED ?? 1), numRuns: isShortRun ? 4 : 20, unbiased: true },
+const histories = await fc.sample(
+  fc.noBias(fc.record({ isOverlay: fc.boolean(), pending: fc.subarray([...edits], { maxLength: 3 }) })),
+  { seed: Number(process.env.PROPERTY_SEED ?? 1), numRuns: isShortRun ? 4 : 20 },
 );
 type History = (typeof histories)[number];
 

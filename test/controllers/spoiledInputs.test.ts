@@ -5,7 +5,7 @@
  * @module-tag slow
  */
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { gitCryptHeader } from "../../shared/manifest/gitCrypt.ts";
@@ -114,7 +114,7 @@ test("a spoiled input never turns a failure or a data loss into a pass without a
 }, async () => {
   const intactResults = new Map<string, Promise<Result>>();
   await fc.assert(
-    fc.asyncProperty(fc.noBias(spoiledCommits), async ({ index, side, file, spoiler, mode }) => {
+    fc.property(fc.noBias(spoiledCommits), async ({ index, side, file, spoiler, mode }) => {
       const recording = recordings[index] as Recording;
       const sides = listSides(recording);
       const intact = await getOrCompute(intactResults, `${index} ${mode}`, () => check(recording, sides, mode));

@@ -5,7 +5,7 @@
  */
 import { existsSync, globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import Ajv from "ajv";
+import { Ajv } from "ajv";
 import { expect, test } from "vitest";
 import { isScopeName } from "../../shared/manifest/gapCause.ts";
 import { claim, config, run } from "../support/argoCommit.ts";

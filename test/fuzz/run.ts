@@ -6,7 +6,7 @@
  */
 import { appendFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { type Case, readCases, regressionFile, sameOut, vectorFiles } from "../conformance/data.ts";
@@ -65,7 +65,7 @@ async function fuzz(): Promise<void> {
   for (let round = 0; left > 0 && Date.now() < end; round++) {
     const share = Math.min(batchSize, Math.ceil(left / ops.length));
     for (const op of ops) {
-      const next = askBatch(op, Number(options.seed) + round, Math.min(share, left));
+      const next = await askBatch(op, Number(options.seed) + round, Math.min(share, left));
       if (asked !== undefined) await judgeBatch(asked);
       asked = next;
       left -= next.inputs.length;
@@ -75,8 +75,8 @@ async function fuzz(): Promise<void> {
   if (asked !== undefined) await judgeBatch(asked);
 }
 
-function askBatch(op: string, seed: number, size: number): Batch {
-  const inputs = fc.sample(numbers, { seed, numRuns: size }).map((drawn) => asSent(inputOf(op, drawn)));
+async function askBatch(op: string, seed: number, size: number): Promise<Batch> {
+  const inputs = (await fc.sample(numbers, { seed, numRuns: size })).map((drawn) => asSent(inputOf(op, drawn)));
   return { op, seed, inputs, answers: oracle.ask(inputs.map((input) => ({ op, in: input }))) };
 }
 
@@ -92,14 +92,15 @@ async function judgeBatch({ op, seed, inputs, answers: asked }: Batch): Promise<
 
 async function shrink(op: string, seed: number, size: number): Promise<void> {
   let minimal: Case | undefined;
-  const agrees = fc.asyncProperty(numbers, async (drawn) => {
+  const agrees = fc.property(numbers, async (drawn) => {
     const input = asSent(inputOf(op, drawn));
     const [out = new Map()] = await oracle.ask([{ op, in: input }]);
     if ((await judgeIfComparable(op, input, out))?.passed !== false) return true;
     minimal = { id: `${op}/seed${seed}`, op, file: "fuzz", in: input, out };
     return false;
   });
-  await fc.check(agrees, { seed, numRuns: size });
+  // The assertion is expected to fail, and leaves its smallest case in `minimal`.
+  await fc.assert(agrees, { seed, numRuns: size }).catch(() => undefined);
   if (minimal === undefined) throw new Error(`a difference of ${op} at seed ${seed} did not come again`);
   const { file: _, ...line } = minimal;
   appendFileSync(regressionFile, `${printJson(new Map(Object.entries(line)))}\n`);

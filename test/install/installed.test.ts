@@ -36,8 +36,8 @@ import { createProject, deployProject } from "./project.ts";
 import { testSignals } from "./signalTests.ts";
 import { testSignIn } from "./signInTests.ts";
 
-/** The first release of the oldest supported major version that conda-forge has. */
-const oldestNodeVersion = "20.18.0";
+/** The Node.js of VS Code 1.105. The extension runs on it, and shares its code with the command line. */
+const oldestNodeVersion = "22.19.0";
 
 let server: TestServer;
 
@@ -110,10 +110,10 @@ describe.skipIf(isShortRun)("the oldest Node.js", () => {
   testInstalledFiles(openShell);
   testAllUses(openShell);
 
-  test("it is of the version that the package asks for", () => {
+  test("it is that of the oldest VS Code that the extension asks for", () => {
     const { engines } = JSON.parse(readFileSync(path.join(checkout, "package.json"), "utf8"));
     const version = execFileSync("node", ["--print", "process.versions.node"], openShell());
-    expect(minVersion(engines.node)?.version).toBe(String(version).trim());
+    expect([minVersion(engines.vscode)?.version, String(version).trim()]).toEqual(["1.105.0", oldestNodeVersion]);
   });
 });
 

@@ -10,13 +10,7 @@ export type ToolName = (typeof libraryTools)[number] | (typeof controllerTools)[
 export type Layout = "plain" | "overlay" | "chart" | "packed-chart";
 
 export type Behavior =
-  | "keeps-writing"
-  | "adds-defaults"
-  | "adds-item"
-  | "removes-item"
-  | "edits-by-hand"
-  | "shares"
-  | "used-to-deploy";
+  "keeps-writing" | "adds-defaults" | "adds-item" | "removes-item" | "edits-by-hand" | "shares" | "used-to-deploy";
 
 export interface Writer {
   /** The well-known manager whose requests it makes under another name. */
@@ -81,12 +75,7 @@ export const recurringScenarios: readonly ScenarioName[] = ["required-key", "pip
  * deployed so far. `own-manager`: kubectl applies as "ci". `server-side`: Argo CD's sync option.
  */
 export type Trait =
-  | "older-commit"
-  | "first-apply"
-  | "read-release"
-  | "installed-by-helm3"
-  | "own-manager"
-  | "server-side";
+  "older-commit" | "first-apply" | "read-release" | "installed-by-helm3" | "own-manager" | "server-side";
 
 export type Intent = "keep-mine" | "take-theirs" | "merge" | "leave" | "take-over";
 export type Author = "me" | "them" | "both-apart" | "both-same" | "unknown";

@@ -6,8 +6,7 @@ import { collectGarbage } from "../support/collectGarbage.ts";
 
 /** What the probe sends to the process that started it. */
 export type ProbeMessage =
-  | { readonly uncaught: string }
-  | { readonly heapBytes: number; readonly residentBytes: number };
+  { readonly uncaught: string } | { readonly heapBytes: number; readonly residentBytes: number };
 
 const tell = (message: ProbeMessage): void => void process.send?.(message);
 const uncaught = (error: unknown): void =>

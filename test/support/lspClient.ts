@@ -211,7 +211,7 @@ export async function startLspClient(
     },
     edited: (uri, action) => TextDocument.applyEdits(document(uri), editsFor(uri, action)),
     async until(ask, wanted, milliseconds = 100_000) {
-      for (const end = Date.now() + milliseconds; ; ) {
+      for (const end = Date.now() + milliseconds; ;) {
         const waited = changed;
         const answer = await ask();
         if (wanted(answer)) return answer;

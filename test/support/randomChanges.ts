@@ -1,5 +1,5 @@
 /** Random manifests in block and flow style, each with one change and the object that it must result in. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Document, isCollection, isScalar, visit } from "yaml";
 import type { FieldChange } from "../../server/checks/resolutions/public.ts";
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";

@@ -2,7 +2,7 @@
 
 import { findBundledKindByName } from "../../../shared/schema/kindNames.ts";
 import { createDeadline } from "../../io/async/public.ts";
-import type { ObjectQueries, UnitPlanner } from "../types/session.ts";
+import type { ExplainedWrite, ObjectQueries, UnitPlanner } from "../types/session.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
 import { readDeployingUnits } from "./deployerRecords.ts";
 import { maxLiveReadWaitMs } from "./liveDocuments.ts";
@@ -39,6 +39,6 @@ export function createUnitQueries(
       ),
     readRollouts: (uri, { live }) => withFile(uri, [], ({ target }) => rollouts.read(target, live)),
     explainWriteAt: (uri, offset, write) =>
-      withObjectAt(uri, offset, noObject, (object) => explainUserWriteRequest(context, object, write)),
+      withObjectAt<ExplainedWrite>(uri, offset, noObject, (object) => explainUserWriteRequest(context, object, write)),
   };
 }

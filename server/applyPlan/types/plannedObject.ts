@@ -79,14 +79,7 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
 
 /** `outOfScope` replaces `notChecked` if the user has accepted the cause or the object's kind. */
 export type PlanAction =
-  | "create"
-  | "update"
-  | "replace"
-  | "delete"
-  | "unchanged"
-  | "fail"
-  | "notChecked"
-  | "outOfScope";
+  "create" | "update" | "replace" | "delete" | "unchanged" | "fail" | "notChecked" | "outOfScope";
 
 /** What the apply does to an object that it sends, and the inputs that the prediction is based on. */
 export interface ObjectOutcome {

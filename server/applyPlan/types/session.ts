@@ -369,8 +369,7 @@ export interface UserWriteRequest extends Omit<WriteRequest, "body"> {
 
 /** The predicted effect of a write, or why it can't be predicted. */
 export type ExplainedWrite =
-  | { readonly snapshot: Snapshot; readonly explanation: WriteExplanation }
-  | LiveObjectUnavailable;
+  { readonly snapshot: Snapshot; readonly explanation: WriteExplanation } | LiveObjectUnavailable;
 
 /** The dry run for the user to confirm, or why none can be sent. */
 export type DryRunProposal = PlannedDryRun | { readonly problem: string };

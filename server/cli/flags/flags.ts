@@ -11,13 +11,7 @@ export type HelpSection = "apply" | "report" | "ci" | "cluster" | "helm" | "down
  * on. `objects` completes both the TYPE/NAME and the TYPE NAME form.
  */
 export type CompletionSource =
-  | readonly string[]
-  | "files"
-  | "folders"
-  | "contexts"
-  | "namespaces"
-  | "types"
-  | "objects";
+  readonly string[] | "files" | "folders" | "contexts" | "namespaces" | "types" | "objects";
 
 export interface CliFlag extends FlagSyntax {
   /** Empty for a flag that the help leaves out. */

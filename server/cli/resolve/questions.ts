@@ -118,7 +118,7 @@ async function askUntilValid(
   const numbers = resolutions.length === 1 ? "1" : `1-${resolutions.length}`;
   const allHint = canCoverManager ? ` (add "a" for all fields of ${sanitizeLine(nameManagers(field))})` : "";
   const question = `Choose ${numbers}${allHint}, ${canGoBack ? "b to go back, " : ""}q to quit: `;
-  for (let correction = ""; ; ) {
+  for (let correction = ""; ;) {
     const answer = (await ask(correction + question))?.trim().toLowerCase();
     if (answer === undefined || answer === "q") return "quit";
     if (answer === "s" || (answer === "e" && field.dispute.restoration))

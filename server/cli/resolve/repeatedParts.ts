@@ -23,8 +23,7 @@ interface ResolvedField {
 
 /** A command that is printed earlier is replaced by the place of that copy. */
 type ListedStep =
-  | JsonStep
-  | (Omit<Extract<JsonStep, { kind: "command" }>, "command"> & { readonly commandAt: KeyPath });
+  JsonStep | (Omit<Extract<JsonStep, { kind: "command" }>, "command"> & { readonly commandAt: KeyPath });
 
 export interface ListedResolution extends Omit<JsonResolution, "steps"> {
   readonly steps: readonly ListedStep[];

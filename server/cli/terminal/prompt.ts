@@ -60,7 +60,7 @@ export function createPrompt(
 
   /** Passes on the keys of one answer. In raw mode, the terminal no longer acts on Ctrl+C and Ctrl+D. */
   async function forwardKeys(keys: Writable): Promise<void> {
-    for (let typed = ""; !typed.endsWith("\n"); ) {
+    for (let typed = ""; !typed.endsWith("\n");) {
       while (unread === "" && !hasEnded) await waitForInput();
       typed = takeLine();
       if (typed.includes(ctrlC)) return void process.emit("SIGINT", "SIGINT");

@@ -150,7 +150,7 @@ export function createIndirectUnitDiscovery(
       return (await findChildUnits(await renderAndRecordTexts(parent))).filter(differsFromIndex);
     }
     const discoveredUnits: ApplyUnit[] = [];
-    for (let previousCount = -1; previousCount < discoveredUnits.length; ) {
+    for (let previousCount = -1; previousCount < discoveredUnits.length;) {
       previousCount = discoveredUnits.length;
       const candidateUnits = index
         .listFilesNeedingRendering()

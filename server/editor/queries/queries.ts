@@ -5,6 +5,7 @@
 
 import { fileURLToPath } from "node:url";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
+import type { BeforeAfterPreview } from "../../../shared/messages.ts";
 import { findHelmReleaseOfObject } from "../../applyPlan/liveState/public.ts";
 import {
   buildLiveObjectDocument,
@@ -65,7 +66,8 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
       withFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) =>
         buildLiveObjectDocument(context, file, offsetOrId, manager),
       ),
-    migrationAt: (uri, offset) => withObjectAt(uri, offset, noObject, (object) => previewMigration(context, object)),
+    migrationAt: (uri, offset) =>
+      withObjectAt<BeforeAfterPreview>(uri, offset, noObject, (object) => previewMigration(context, object)),
     readReleaseAt: (uri, offset) =>
       withObjectAt<string | undefined>(uri, offset, noObjectHereMessage, (object) => {
         const snapshot = analysis.getSnapshot(object);

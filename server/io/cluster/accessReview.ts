@@ -5,8 +5,7 @@ import { accessReviewPath, rulesReviewPath } from "./refuseWrites.ts";
 
 /** About one verb on one resource, or about all rules in a namespace. */
 export type AccessQuestion =
-  | { readonly resourceAttributes: Readonly<Record<string, string | undefined>> }
-  | { readonly namespace: string };
+  { readonly resourceAttributes: Readonly<Record<string, string | undefined>> } | { readonly namespace: string };
 
 export function reviewAccess(
   connection: Pick<ApiServerConnection, "send">,

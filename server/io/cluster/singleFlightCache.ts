@@ -63,7 +63,7 @@ export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEn
       if (signal.aborted) return undefined;
       const inFlightRequest = inFlightByKey.get(key) ?? startRequest(key, request);
       inFlightRequest.waiterCount++;
-      // Lift the listener limit: one signal may wait on a request for every kind in a cluster, and Node 20 warns of a
+      // Lift the listener limit: one signal may wait on a request for every kind in a cluster, and Node warns of a
       // leak above ten listeners.
       setMaxListeners(0, signal);
       return new Promise((resolve, reject) => {

@@ -21,7 +21,7 @@ export async function readFileAsync(file: string, maxBytes: number): Promise<Buf
   const descriptor = await promisify(fs.open)(file, openFlags);
   try {
     const bytes = allocateFor(await fstat(descriptor), maxBytes);
-    for (let length = 0; length < bytes.length; ) {
+    for (let length = 0; length < bytes.length;) {
       const { bytesRead } = await read(descriptor, bytes, length, bytes.length - length, length);
       if (bytesRead === 0) return bytes.subarray(0, length);
       length += bytesRead;

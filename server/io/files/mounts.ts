@@ -113,7 +113,7 @@ export function findUnchangedDiskPath(file: string): string | undefined {
  */
 function isBesideEntries({ folder, entries, foldersWithEntries }: IndexedMount, file: string): boolean {
   if (!isNormalAbsolutePath(file) || !isNormalAbsolutePath(folder)) return false;
-  for (let end = folder.length; end < file.length; ) {
+  for (let end = folder.length; end < file.length;) {
     const slash = file.indexOf("/", end + 1);
     end = slash < 0 ? file.length : slash;
     const key = file.slice(folder.length + 1, end);

@@ -4,7 +4,6 @@
  */
 import { promisify } from "node:util";
 import { gunzip, gzipSync } from "node:zlib";
-import type { ReadEntry } from "tar";
 import { getErrorCode } from "../files/readErrors.ts";
 
 export interface ArchiveLimits {
@@ -25,38 +24,33 @@ export async function unpackTgzArchive(
   gzippedTar: Buffer,
   { maxBytes, maxFiles }: ArchiveLimits,
 ): Promise<ArchiveContents> {
-  let tar: Buffer;
   try {
-    tar = await promisify(gunzip)(gzippedTar, { maxOutputLength: Math.max(maxBytes, 1) });
+    const tar = await promisify(gunzip)(gzippedTar, { maxOutputLength: Math.max(maxBytes, 1) });
+    return await readTarFiles(tar, maxFiles);
   } catch (error) {
     return getErrorCode(error) === "ERR_BUFFER_TOO_LARGE"
       ? { problem: `unpacks to more than ${Math.ceil(maxBytes / 2 ** 20)} MiB` }
       : invalidArchiveResult;
   }
-  return readTarFiles(tar, maxFiles);
 }
 
 async function readTarFiles(tar: Buffer, maxFiles: number): Promise<ArchiveContents> {
-  const { Parser } = await import("tar/parse");
+  const { Parser } = await import("tar/core/raw");
   const files = new Map<string, Buffer>();
-  // The parser would unpack a second layer of compression, past our limit on the size.
-  const parser = new Parser({ strict: true, maxDecompressionRatio: 0 });
-  return new Promise((resolve) => {
-    const specialFileResult = { problem: "contains a link or a special file" };
-    parser.on("error", () => resolve(invalidArchiveResult));
-    parser.on("ignoredEntry", () => resolve(specialFileResult));
-    parser.on("end", () => resolve({ files }));
-    parser.on("entry", (entry: ReadEntry) => {
-      if (entry.type === "Directory") return void entry.resume();
-      if (entry.type !== "File" && entry.type !== "OldFile") return resolve(specialFileResult);
-      const name = toSafeRelativePath(entry.path);
-      if (name === undefined) return resolve({ problem: "contains a path that leaves its folder" });
-      if (files.size === maxFiles && !files.has(name)) return resolve({ problem: `has more than ${maxFiles} files` });
-      const chunks: Buffer[] = [];
-      entry.on("end", () => files.set(name, Buffer.concat(chunks))).on("data", (chunk) => chunks.push(chunk));
-    });
-    parser.end(tar);
-  });
+  // Unlike the library's commands, its parser does not unpack a second layer of compression, past our limit on the size.
+  const parser = new Parser({ strict: true });
+  parser.push(tar);
+  parser.end();
+  for (let event = parser.next(); event !== undefined; event = parser.next()) {
+    if (event.type !== "entry" || event.entry.type === "Directory") continue;
+    const { type, path, size } = event.entry;
+    if (type !== "File" && type !== "OldFile") return { problem: "contains a link or a special file" };
+    const name = toSafeRelativePath(path);
+    if (name === undefined) return { problem: "contains a path that leaves its folder" };
+    if (files.size === maxFiles && !files.has(name)) return { problem: `has more than ${maxFiles} files` };
+    files.set(name, tar.subarray(parser.offset, parser.offset + size));
+  }
+  return { files };
 }
 
 /** Writes a `.tgz` without compression, because the archive only carries files to a child process. */

@@ -258,7 +258,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       );
       let doneCount = 0;
       let totalCount = firstLevel.length;
-      for (let currentLevel = firstLevel; currentLevel.length > 0; ) {
+      for (let currentLevel = firstLevel; currentLevel.length > 0;) {
         await planner.index(currentLevel);
         const nextLevel: ApplyUnit[] = [];
         const levelSelections = currentLevel.map(

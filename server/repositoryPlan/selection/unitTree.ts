@@ -73,7 +73,7 @@ export async function traverseUnits<Node extends { readonly unit: ApplyUnit }>(
   visit: (node: Node) => Promise<readonly Node[]>,
 ): Promise<void> {
   const visitedIds = new Set(roots.map(({ unit }) => unit.id));
-  for (let level = roots; level.length > 0; ) {
+  for (let level = roots; level.length > 0;) {
     await prepare(level);
     const children = await flatMapUnits(level, visit);
     level = children.filter(({ unit }) => !visitedIds.has(unit.id) && visitedIds.add(unit.id));

@@ -23,8 +23,7 @@ import { findMostSimilarName } from "../wording/nearestName.ts";
 
 /** A schema violation, or a value that a built-in type cannot parse, such as the quantity `1GiB`. */
 export type SchemaProblem =
-  | ValidationError
-  | (ValidationProblem & { readonly kind: "unreadable"; readonly item?: undefined });
+  ValidationError | (ValidationProblem & { readonly kind: "unreadable"; readonly item?: undefined });
 
 /** All schema violations up to a limit, including those after the one at which the server stops. Memoized. */
 export const findValidationErrors: (snapshot: Snapshot) => readonly SchemaProblem[] = memoize((snapshot) =>

@@ -36,8 +36,7 @@ import { findUnknownInputAffecting } from "./unknownInputs.ts";
  * `unknown`: the field depends on an input that is known only at apply time. `secret`: it is a Secret's.
  */
 export type ValueMark =
-  | { readonly kind: "placeholder" | "filled" | "secret" }
-  | { readonly kind: "unknown"; readonly input: string };
+  { readonly kind: "placeholder" | "filled" | "secret" } | { readonly kind: "unknown"; readonly input: string };
 
 export function findValueMark(snapshot: Snapshot, write: FieldValueWrite): ValueMark | undefined {
   const input = findUnknownInputAffecting(snapshot, write.path);

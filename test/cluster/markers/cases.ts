@@ -1,5 +1,5 @@
 /** Generates files with markers, what a pipeline makes of them, and what others then do in the cluster. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export interface Style {
   readonly open: string;
@@ -27,7 +27,7 @@ const knownStyles: readonly Style[] = [
 const seed = Number(process.env.PROPERTY_SEED ?? 1);
 
 const delimiter = fc.string({ unit: fc.constantFrom(..."!#%&*+;<>?@^|~§"), minLength: 1, maxLength: 3 });
-const madeUpStyles = fc.sample(fc.record({ open: delimiter, close: delimiter }), { numRuns: 4, seed });
+const madeUpStyles = await fc.sample(fc.record({ open: delimiter, close: delimiter }), { numRuns: 4, seed });
 
 const styles: readonly Style[] = [...knownStyles, ...madeUpStyles, { open: "$", close: "", isSentAsWritten: true }];
 
@@ -147,7 +147,7 @@ export interface MarkerCase {
 }
 
 /** Each style under both methods and with each clone, with acts that are drawn for it. */
-export function drawCases(): readonly MarkerCase[] {
+export async function drawCases(): Promise<readonly MarkerCase[]> {
   const settings = styles.flatMap((style) =>
     [true, false].flatMap((isServerSide) =>
       (["full", "shallow", "none"] as const).map((clone) => ({ style, isServerSide, clone })),
@@ -158,7 +158,7 @@ export function drawCases(): readonly MarkerCase[] {
     maxLength: 5,
     selector: (act) => act.at ?? act,
   });
-  return fc.sample(fc.noBias(drawn), { numRuns: settings.length, seed }).flatMap((acts, index) => {
+  return (await fc.sample(fc.noBias(drawn), { numRuns: settings.length, seed })).flatMap((acts, index) => {
     const setting = settings[index];
     return setting === undefined ? [] : { ...setting, acts };
   });

@@ -1,5 +1,5 @@
 /** Generates the histories of a Helm release, and the chart that they deploy. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export interface Upgrade {
   /** Helm 3 cannot be told a method, so `method` and `forcesConflicts` count only for Helm 4. */
@@ -54,9 +54,9 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ act: fc.constant("uninstall"), helm }) },
 );
 
-export function drawHistories(count: number): readonly History[] {
+export function drawHistories(count: number): Promise<readonly History[]> {
   const history = fc.record({ install: upgrade, steps: fc.array(step, { maxLength: 4, size: "max" }), last: upgrade });
-  return fc.sample(history, { numRuns: count, seed: Number(process.env.PROPERTY_SEED ?? 1), unbiased: true });
+  return fc.sample(fc.noBias(history), { numRuns: count, seed: Number(process.env.PROPERTY_SEED ?? 1) });
 }
 
 export function toUpgradeArguments(upgrade: Upgrade): string {

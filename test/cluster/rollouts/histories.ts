@@ -1,5 +1,5 @@
 /** Generates the histories of workloads, and the workloads that they start from. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export type WorkloadKind = "Deployment" | "StatefulSet" | "DaemonSet";
 
@@ -48,8 +48,8 @@ const history: fc.Arbitrary<History> = fc.record({
   steps: fc.array(step, { minLength: 3, maxLength: 9 }),
 });
 
-export function drawHistories(count: number, seed: number): readonly History[] {
-  return fc.sample(history, { numRuns: count, seed, unbiased: true });
+export function drawHistories(count: number, seed: number): Promise<readonly History[]> {
+  return fc.sample(fc.noBias(history), { numRuns: count, seed });
 }
 
 /** Without pods a rollout ends at once. The workloads of a namespace share their labels, so only the owner differs. */

@@ -2,7 +2,7 @@
  * Manifests with comments, anchors, merge keys, placeholders, flow style and `|+` texts, and the changes that another
  * manager makes to their objects. Each line knows the changes whose choices may touch it.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Intent } from "../../../shared/intents.ts";
 
 export type Keys = readonly (string | number)[];

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
-import Ajv from "ajv";
+import draft4 from "ajv-draft-04";
 import { marked } from "marked";
 import { describe, expect, test } from "vitest";
 import type { JsonUnit } from "../../../server/cli/reports/jsonReport.ts";
@@ -100,7 +100,8 @@ test("a comment fits GitHub's limit, with the errors first", async () => {
 
 test("SARIF is valid, and fingerprints survive moved lines and other values", async () => {
   const schema = createRequire(import.meta.url)("@microsoft/jest-sarif/lib/schemas/sarif-2.1.0-rtm.5.json");
-  const validate = new Ajv({ schemaId: "auto", validateSchema: false }).compile(schema);
+  const formats = { uri: URL.canParse, "uri-reference": /^[\w%./:#?=&+,;@~!$'()*-]*$/, "date-time": true } as const;
+  const validate = new draft4.default({ strict: false, unicodeRegExp: false, formats }).compile(schema);
   const report = JSON.parse((await runOn(hostile, "check -o sarif")).stdout);
   expect([validate(report), validate.errors]).toEqual([true, null]);
   expect(validate({ ...report, version: "1" })).toBe(false);

@@ -3,7 +3,7 @@
  * atomic fields are ever empty: nobody owns an empty granular list, and an empty granular map is owned only as long as
  * it is empty, so no law holds there.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { schemaFromSmd } from "../../support/smdSchema.ts";
 import { value } from "./object.ts";

@@ -1,7 +1,7 @@
 /**
  * Laws of the whole apply chain: managedFields are decoded from a stored object, predicted, encoded and decoded again.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   decodeManagedFields,
@@ -72,10 +72,10 @@ function after(live: Live, step: Step, at: number): Live {
   return outcome.verdict === "accepted" ? toStoredObject(outcome.object, outcome.managedFields) : live;
 }
 
-const check = (law: (live: ObjectWithManagedFields, step: Step) => void): void => {
+const check = async (law: (live: ObjectWithManagedFields, step: Step) => void): Promise<void> => {
   const states = fc.array(anyStep, { minLength: 1, maxLength: 5 }).map((steps) => steps.reduce<Live>(after, undefined));
   const last = anyStep.map((step) => ({ ...step, verb: "apply" as const }));
-  fc.assert(
+  await fc.assert(
     fc.property(states, last, (live, step) => {
       if (live !== undefined) law(live, step);
     }),

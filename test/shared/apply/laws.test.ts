@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { apply, type OwnedSetsByManager, type UpdaterOutcome, update } from "../../../shared/apply/updater.ts";
 import {
@@ -57,8 +57,8 @@ function after(steps: readonly Step[]): State {
   );
 }
 
-const check = (law: (state: State, step: Step) => void): void => {
-  fc.assert(
+const check = async (law: (state: State, step: Step) => void): Promise<void> => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 5 }), anyStep, (steps, step) => law(after(steps), step)),
     { numRuns: 500 },
   );

@@ -1,5 +1,5 @@
 /** Random field sets over a small alphabet, so that two sets often overlap. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   createKeyedItemElement,
   type FieldPath,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { printFieldsV1, readFieldsV1FromValue } from "../../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -105,8 +105,8 @@ test("a problem quotes no more than an excerpt", () => {
     expect(parseFieldsV1(`{"${key}${"9".repeat(1000)}":{}}`).problem).toMatch(/^.{20,150}$/);
 });
 
-test("a printed set parses back to the same set", () => {
-  fc.assert(
+test("a printed set parses back to the same set", async () => {
+  await fc.assert(
     fc.property(anySet, (set) => {
       const text = printFieldsV1(set);
       expect(equalSets(parseFieldsV1(text).set, set)).toBe(true);

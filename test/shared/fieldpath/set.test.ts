@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -62,8 +62,8 @@ describe("by example", () => {
 
 /** Sets are equal if they hold the same paths, so every law can be stated on membership. */
 describe("laws", () => {
-  const check = (law: (a: FieldSet, b: FieldSet, path: Parameters<typeof has>[1]) => boolean): void => {
-    fc.assert(fc.property(anySet, anySet, anyPath, law));
+  const check = async (law: (a: FieldSet, b: FieldSet, path: Parameters<typeof has>[1]) => boolean): Promise<void> => {
+    await fc.assert(fc.property(anySet, anySet, anyPath, law));
   };
 
   test("a union has the paths of either set", () =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { listLineChanges, mergeLines } from "../../../shared/hunks/lines.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
@@ -28,8 +28,8 @@ test("line endings and a missing final line break are kept", () => {
 
 const text = fc.array(fc.constantFrom(..."abcdefgh"), { maxLength: 10 }).map((letters) => toText(letters.join("")));
 
-test("the changes of a diff turn one text into the other", () => {
-  fc.assert(
+test("the changes of a diff turn one text into the other", async () => {
+  await fc.assert(
     fc.property(text, text, (before, after) => {
       const lines = before.match(/.*\n/g)?.map(String) ?? [];
       for (const change of listLineChanges(before, after).toReversed())
@@ -39,8 +39,8 @@ test("the changes of a diff turn one text into the other", () => {
   );
 });
 
-test("changes on either side of an unchanged line are both kept", () => {
-  fc.assert(
+test("changes on either side of an unchanged line are both kept", async () => {
+  await fc.assert(
     fc.property(text, text, text, text, (top, bottom, newTop, newBottom) => {
       const join = (first: string, second: string): string => `${first}-\n${second.toUpperCase()}`;
       const merged = mergeLines(join(top, bottom), join(newTop, bottom), join(top, newBottom));

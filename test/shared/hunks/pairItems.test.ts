@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { fromPlainJson, isMap, listAt, mapChildren, type Value } from "../../../shared/fieldpath/value.ts";
@@ -53,13 +53,13 @@ test("the fallback to position leaves items with different names apart", () => {
   expect(pair("[a, {name: b}]", "[c, {name: d}]", { fallsBackToPosition: true })).toEqual([0, -1]);
 });
 
-test("no item is paired twice, and the order of keys changes nothing", () => {
+test("no item is paired twice, and the order of keys changes nothing", async () => {
   const scalar = fc.constantFrom("a", "b", 1);
   const toMap = <T>(value: fc.Arbitrary<T>) => fc.dictionary(fc.constantFrom("name", "from", "x", "y", "z"), value);
   const list = fc.array(toMap(fc.oneof(scalar, fc.array(toMap(scalar), { maxLength: 2 }))), { maxLength: 5 });
   const reverseKeys = (value: Value): Value =>
     mapChildren(isMap(value) ? new Map([...value].reverse()) : value, reverseKeys);
-  fc.assert(
+  await fc.assert(
     fc.property(list, list, (first, second) => {
       const items = listAt(fromPlainJson(first));
       const others = listAt(fromPlainJson(second));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
@@ -47,8 +47,8 @@ function without(value: Value, at: FieldPath, dropped: readonly FieldPath[]): Va
   return items.length === 0 ? undefined : items;
 }
 
-test("the result parses and equals the value without the dropped fields", () => {
-  fc.assert(
+test("the result parses and equals the value without the dropped fields", async () => {
+  await fc.assert(
     fc.property(randomTree, randomStyle, fc.array(fc.nat(), { minLength: 1, maxLength: 5 }), (spec, style, choices) => {
       const { text, comments } = writeManifest(spec, style);
       const object = objectIn(text);
@@ -130,8 +130,8 @@ function untouchedLines(
   return kept;
 }
 
-test("a path's location maps back to the path", () => {
-  fc.assert(
+test("a path's location maps back to the path", async () => {
+  await fc.assert(
     fc.property(randomTree, randomStyle, (spec, style) => {
       const { text } = writeManifest(spec, style);
       const object = objectIn(text);

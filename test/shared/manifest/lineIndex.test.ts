@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 
@@ -33,8 +33,8 @@ describe("lineIndex", () => {
     expect(createLineIndex("ab\r\ncd").offsetAt({ line: 9, column: 0 })).toBe(6);
   });
 
-  test("offsets round-trip, except between CR and LF", () => {
-    fc.assert(
+  test("offsets round-trip, except between CR and LF", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom("a", "😀", "\n", "\r", "\r\n")), (parts) => {
         const text = parts.join("");
         const index = createLineIndex(text);

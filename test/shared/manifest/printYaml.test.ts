@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -101,7 +101,7 @@ const layout: fc.Arbitrary<YamlLayout> = fc.record(
   { requiredKeys: ["indent", "indentSeq"] },
 );
 
-test("printed YAML parses back to the same value, in every layout", () => {
+test("printed YAML parses back to the same value, in every layout", async () => {
   const law = fc.property(value, layout, (written, how) => {
     const object = new Map([["x", written]]);
     const inLine = printFlowStyleYaml(object);
@@ -112,18 +112,18 @@ test("printed YAML parses back to the same value, in every layout", () => {
       expect(root !== undefined && equalValues(evaluateYaml(root).value, object), printed).toBe(true);
     }
   });
-  fc.assert(law, { numRuns: 3_000 });
+  await fc.assert(law, { numRuns: 3_000 });
 });
 
-test("the fast path prints what the library prints", () => {
+test("the fast path prints what the library prints", async () => {
   const law = fc.property(text, value, fc.boolean(), (key, written, indentSeq) => {
     const object = new Map([[key, written]]);
     expect(printYaml(object, { indent: 2, indentSeq })).toBe(printYamlWithLibrary(object, { indent: 2, indentSeq }));
   });
-  fc.assert(law, { numRuns: 5_000 });
+  await fc.assert(law, { numRuns: 5_000 });
 });
 
-test("the fast path quotes the words that the library quotes", () => {
+test("the fast path quotes the words that the library quotes", async () => {
   const parts = [
     "e",
     "E",
@@ -152,7 +152,7 @@ test("the fast path quotes the words that the library quotes", () => {
       printYamlWithLibrary(object, { indent: 2, indentSeq: true }),
     );
   });
-  fc.assert(law, { numRuns: 5_000 });
+  await fc.assert(law, { numRuns: 5_000 });
 });
 
 test("a string is quoted only when necessary", () => {

@@ -1,7 +1,7 @@
 /** What can be read of a manifest while one of its lines is wrong. */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseDocumentTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
@@ -72,7 +72,7 @@ test.each(Object.keys(broken))("wherever %s, most other fields are still located
   expect(placed / all).toBeGreaterThan(0.85);
 });
 
-test("for any input the recovered text parses, keeps its length, and differs only in the gaps", () => {
+test("for any input the recovered text parses, keeps its length, and differs only in the gaps", async () => {
   const anyText = fc
     .tuple(
       fc.constantFrom(...documents),
@@ -81,7 +81,7 @@ test("for any input the recovered text parses, keeps its length, and differs onl
     .map(([text, typed]) =>
       typed.reduce((now, [at, what]) => now.slice(0, at % now.length) + what + now.slice(at % now.length), text),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(anyText, (text) => {
       const recovered = recoverFromSyntaxErrors(text);
       if (recovered === undefined) return;

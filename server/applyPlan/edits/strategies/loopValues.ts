@@ -107,7 +107,7 @@ async function findLoopEdits(
   }
 
   // A difference that stays may be a default, such as a port's protocol, so the judge decides about the result.
-  for (let stayingCount = 0; remainingGuesses > 0; ) {
+  for (let stayingCount = 0; remainingGuesses > 0;) {
     const hunk = listHunks({ file: rendered, live: wanted }).filter(({ kind }) => kind !== "order")[stayingCount];
     if (hunk === undefined) break;
     if (await endDifference(hunk)) continue;

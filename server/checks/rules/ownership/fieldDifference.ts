@@ -18,9 +18,7 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
 
 export type DifferenceSummary =
-  | ValueDifference
-  | PartDifference
-  | { readonly shape: "opaque"; readonly isWhole: false };
+  ValueDifference | PartDifference | { readonly shape: "opaque"; readonly isWhole: false };
 
 interface ValueDifference {
   readonly shape: "values";

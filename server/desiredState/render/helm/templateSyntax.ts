@@ -45,7 +45,7 @@ export function splitTemplateLines(text: string): readonly ParsedTemplateLine[] 
   let start = 0;
   let blankedText = "";
   let actions: TemplateAction[] = [];
-  for (let offset = 0; offset < text.length; ) {
+  for (let offset = 0; offset < text.length;) {
     actionOrNewlinePattern.lastIndex = offset;
     const match = actionOrNewlinePattern.exec(text);
     const literalEnd = match?.index ?? text.length;

@@ -134,8 +134,7 @@ interface ComparisonInputs {
 }
 
 type ComparedSides =
-  | Readonly<Record<"live" | "expected", Value>>
-  | Extract<DeployerComparison, { readonly reason: string }>;
+  Readonly<Record<"live" | "expected", Value>> | Extract<DeployerComparison, { readonly reason: string }>;
 
 const comparersByMethod: Readonly<Record<ComparisonPolicy["method"], (inputs: ComparisonInputs) => ComparedSides>> = {
   "three-way": compareByPatch,

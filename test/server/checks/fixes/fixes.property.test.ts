@@ -8,7 +8,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import type { FileFinding, ObjectFinding } from "../../../../server/applyPlan/types/findings.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -51,10 +51,10 @@ const lineEdits: readonly ((line: string) => string)[] = [
   () => "",
 ];
 
-function variantsOf(text: string, seed: number): readonly string[] {
+async function variantsOf(text: string, seed: number): Promise<readonly string[]> {
   const lines = text.split("\n");
   const edit = fc.tuple(fc.noBias(fc.nat(lines.length - 1)), fc.constantFrom(...lineEdits));
-  return fc.sample(fc.array(edit, { minLength: 1, maxLength: 3 }), { seed, numRuns: 5 }).map((edits) => {
+  return (await fc.sample(fc.array(edit, { minLength: 1, maxLength: 3 }), { seed, numRuns: 5 })).map((edits) => {
     const byLine = new Map(edits);
     return lines.map((line, index) => byLine.get(index)?.(line) ?? line).join("\n");
   });
@@ -143,7 +143,7 @@ test.each(recorded)(
     const fixture = start();
     onTestFinished(() => fixture.session.dispose());
     casesPlayed++;
-    const variants = [text, ...variantsOf(text, text.length)];
+    const variants = [text, ...(await variantsOf(text, text.length))];
     for (const variant of variants) await checkFixes(fixture, variant);
     for (const variant of variants.slice(0, 2)) await checkSequence(fixture, variant);
   },

@@ -3,7 +3,7 @@
  * fix, and two more applies. The expected values come from the history itself, not from the merge or the simulation
  * under test.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ObjectFix } from "../../../../server/checks/fixes/fix.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
@@ -167,7 +167,7 @@ const lists = fields.flatMap(({ value, ...field }) =>
   isList(value) && deriveItem(value[0] ?? null, "") ? { ...field, items: value } : [],
 );
 
-test("the first fix of a shared list keeps both sides' changes, and the next apply needs no force", () => {
+test("the first fix of a shared list keeps both sides' changes, and the next apply needs no force", async () => {
   expect(new Set(lists.map(({ path }) => printPath(path))).size).toBeGreaterThan(2);
   const history = fc.record({
     list: fc.constantFrom(...lists),
@@ -176,7 +176,7 @@ test("the first fix of a shared list keeps both sides' changes, and the next app
     index: fc.nat(),
     prepends: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(history, ({ list: { snapshot, path, items }, base, action, index, prepends }) => {
       const [mine = null, theirs = null] = ["mine", "theirs"].map((name) => deriveItem(items[0] ?? null, name));
       const edited: ValueList = items.toSpliced(
@@ -200,11 +200,11 @@ test("the first fix of a shared list keeps both sides' changes, and the next app
   );
 });
 
-test("the first fix that does not say that it drops an edit keeps it", () => {
+test("the first fix that does not say that it drops an edit keeps it", async () => {
   const scalars = fields.filter(
     ({ path, value }) => typeof value === "string" && /\.(?:image|value)$|^\.data\./.test(printPath(path)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...scalars),
       bases,
@@ -221,12 +221,12 @@ test("the first fix that does not say that it drops an edit keeps it", () => {
   );
 });
 
-test("after Remove the autoscaler moves, and the next apply neither fails nor changes the count", () => {
+test("after Remove the autoscaler moves, and the next apply neither fails nor changes the count", async () => {
   const path = fieldPath("spec", "replicas");
   const scalable = fields.filter((field) => equalPaths(field.path, path));
   const scale = (snapshot: Snapshot, count: number): Snapshot =>
     write(snapshot, path, count, "kube-controller-manager", "scale");
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...scalable),
       fc.option(bases),

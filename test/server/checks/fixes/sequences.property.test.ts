@@ -7,7 +7,7 @@
  */
 
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { listOptions, type MenuEntry } from "../../../support/menu.ts";
@@ -186,7 +186,7 @@ const subjectNames = fc.array(fc.constantFrom(...(Object.keys(subjects) as Subje
 
 test("first fixes in any order, and one command alone, keep every edit and every other manager's write", () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       subjectNames,
       fc.constantFrom("clientSide", "serverSide", "forced"),
       fc.boolean(),
@@ -206,7 +206,7 @@ test("first fixes in any order, and one command alone, keep every edit and every
 
 test("the first fix of any finding of an export turns every object into a manifest", () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.constantFrom("scaled", "injected"), { minLength: 2, maxLength: 3 }),
       fc.constantFrom("clientSide", "serverSide"),
       fc.record({ isList: fc.boolean(), age: fc.nat(1), pick: fc.nat() }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { marked } from "marked";
 import { expect, test } from "vitest";
 import { buildHover } from "../../../../server/checks/hovers/hover.ts";
@@ -72,9 +72,9 @@ function active(markdown: string): string[] {
   return found;
 }
 
-test("untrusted text never produces a link", () => {
+test("untrusted text never produces a link", async () => {
   const link = "[Refresh](command:fieldOwnership.refresh)";
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(hostile, { minLength: 2, maxLength: 5 }), (texts) => {
       const line = texts.map((text, index) => (index % 2 === 0 ? formatCode(text) : escapeMarkdown(text))).join(" · ");
       expect(active(`${line}  \n${texts.map(escapeMarkdown).join(" ")}  \n${link}`)).toEqual([link]);
@@ -88,7 +88,7 @@ test("untrusted text never produces a link", () => {
   );
 });
 
-test("hovers of an object whose every name is hostile hold no link", () => {
+test("hovers of an object whose every name is hostile hold no link", async () => {
   const names = fc.record({
     manager: hostile,
     subresource: hostile,
@@ -97,7 +97,7 @@ test("hovers of an object whose every name is hostile hold no link", () => {
     context: hostile,
     message: hostile,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(names, ({ manager, subresource, name, label, context, message }) => {
       const metadata = { name: `n${name}`, labels: { [label]: "here" } };
       const object = { apiVersion: "v1", kind: "ConfigMap", metadata, data: { [label]: "here" } };

@@ -1,6 +1,6 @@
 /** Resolutions of permissions, traffic rules and admission rules never allow more than one of the two sides did. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { findDisputeOfField } from "../../../../server/checks/resolutions/dispute.ts";
@@ -184,7 +184,7 @@ const ruleModels = [
 
 test.each(ruleModels)(
   "no merge of $name allows what neither side allowed, or one revoked",
-  ({ place, values, optional }) => {
+  async ({ place, values, optional }) => {
     const fields: readonly (readonly [string, readonly unknown[]])[] = Object.entries(values);
     const requests = fields.reduce<readonly Record<string, unknown>[]>(
       (partial, [key, choices]) =>
@@ -233,7 +233,7 @@ test.each(ruleModels)(
       );
     const edits = fc.array(edit, { minLength: 1, maxLength: 2 });
     let mergeCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(rule, { minLength: 1, maxLength: 2 }), edits, edits, (base, myEdits, theirEdits) => {
         const mine = applyEdits(base, myEdits);
         const theirs = applyEdits(base, theirEdits);

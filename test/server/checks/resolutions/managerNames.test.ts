@@ -4,7 +4,7 @@
  * @module-tag nightly
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { findDisputeAt } from "../../../../server/checks/resolutions/dispute.ts";
@@ -63,8 +63,8 @@ const programs = namedProfiles.filter(({ kind }) =>
 // These platforms put their add-ons back, so a force would not hold. Their names withhold a recommendation, and add none.
 const addOnManagers = ["eks", "cluster-version-operator"];
 
-test.each(addOnManagers)("%s gets no recommendation", (name) => {
-  fc.assert(
+test.each(addOnManagers)("%s gets no recommendation", async (name) => {
+  await fc.assert(
     fc.property(history, (drawn) => {
       expect(recommend(drawn, name)).toBeUndefined();
     }),
@@ -74,8 +74,8 @@ test.each(addOnManagers)("%s gets no recommendation", (name) => {
 
 test.each(programs.filter(({ name }) => !addOnManagers.includes(name)))(
   "$name gets the recommendation of an unknown name",
-  ({ name }) => {
-    fc.assert(
+  async ({ name }) => {
+    await fc.assert(
       fc.property(history, (drawn) => {
         expect(recommend(drawn, name)).toBe(recommend(drawn, "tuner"));
       }),
@@ -84,8 +84,8 @@ test.each(programs.filter(({ name }) => !addOnManagers.includes(name)))(
   },
 );
 
-test("no name alone makes Leave the recommendation", () => {
-  fc.assert(
+test("no name alone makes Leave the recommendation", async () => {
+  await fc.assert(
     fc.property(history, fc.constantFrom(...namedProfiles), (drawn, { name }) => {
       expect(recommend(drawn, name)).not.toBe("leave");
     }),

@@ -1,5 +1,5 @@
 /** Setting and removing any field of a plain manifest. test/cluster/changeFields.test.ts has overlays and charts. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { findWriteRefusal } from "../../../../server/checks/resolutions/editGate.ts";
 import {
@@ -31,9 +31,9 @@ function edit(snapshot: Snapshot, change: FieldChange): string {
   return applyEdits(snapshot.document.text, buildLiveValueEdits(snapshot, change) ?? expect.unreachable("no edit"));
 }
 
-test("the edited text has the intended value, and nothing else changes", () => {
+test("the edited text has the intended value, and nothing else changes", async () => {
   const listComments = (text: string): readonly string[] => text.match(/# (?:top|stays|end)\b/g) ?? [];
-  fc.assert(
+  await fc.assert(
     fc.property(randomChange, ({ text, change, expected }) => {
       const editedText = edit(withLiveObject(toSnapshot(text), expected), change);
       expect(parseDocument(editedText).objects[0]?.value, editedText).toEqual(expected);
@@ -90,7 +90,9 @@ test("the gate refuses a masked value, even as a label", () => {
   expect(findWriteRefusal(snapshot, [write])).toContain("never written to files");
 });
 
-test("the edits between two texts give the second", () => {
+test("the edits between two texts give the second", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", "b", "\n", "\r\n", "😀", "😁") });
-  fc.assert(fc.property(text, text, (before, after) => applyEdits(before, computeTextEdits(before, after)) === after));
+  await fc.assert(
+    fc.property(text, text, (before, after) => applyEdits(before, computeTextEdits(before, after)) === after),
+  );
 });

@@ -4,7 +4,7 @@
  * @module-tag nightly
  * @module-tag slow
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { cli } from "../../../support/cli.ts";
 import { configMap, createObject, deployment, kustomization, printObjects } from "../../../support/linkedObjects.ts";
@@ -65,7 +65,7 @@ function createVersion(drawn: Record<string, readonly Setting[]>, side: 0 | 1) {
 
 const listChangedLines = (plan: string): string[] => plan.match(/^ {4}[-+] .*/gm) ?? [];
 
-const cases = fc.sample(change, 40).map((drawn, index) => ({ drawn, index }));
+const cases = (await fc.sample(change, { numRuns: 40 })).map((drawn, index) => ({ drawn, index }));
 
 test.each(sampleInShortRun("changes of settings", cases, 8))("change $index", async ({ drawn }) => {
   const [before, after] = [createVersion(drawn, 0), createVersion(drawn, 1)];

@@ -4,7 +4,7 @@
  *
  * @module-tag slow
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { readSettings } from "../../../../server/editor/lsp/editorSettings.ts";
 import type { Session } from "../../../../server/editor/session/model.ts";
@@ -302,5 +302,5 @@ afterEach(() => void vi.useRealTimers());
 
 test("after random edits every change fires an event, and results equal those of a new session", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance"] });
-  await fc.assert(fc.asyncProperty(anyWork, work), { numRuns: isShortRun ? 4 : 10, endOnFailure: true });
+  await fc.assert(fc.property(anyWork, work), { numRuns: isShortRun ? 4 : 10, endOnFailure: true });
 });

@@ -1,5 +1,5 @@
 /** A derived value always equals a fresh computation, and is not recomputed needlessly. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createGraph, hasSameElements } from "../../../../server/io/caching/graph.ts";
 
@@ -88,11 +88,11 @@ test("an error in a computation is thrown and not cached", () => {
   expect(() => derived(() => divisor.set(1)).get()).toThrow("sets nothing");
 });
 
-test("derived values equal a fresh computation after any sequence of sets and reads", () => {
+test("derived values equal a fresh computation after any sequence of sets and reads", async () => {
   const anyValue = fc.integer({ min: 0, max: 3 });
   const anyStep = fc.record({ input: fc.nat(3), value: anyValue, asks: fc.array(fc.nat(5), { maxLength: 3 }) });
   // Each sums the earlier values that its first source selects, so the dependencies change too.
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 30 }), (steps) => {
       const { input, derived } = createGraph();
       const sources = [0, 1, 2, 3].map((index) => input<number>(0, Object.is, index === 0));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   buildKindSchema,
@@ -31,7 +31,7 @@ test("only the definitions that a kind refers to are converted", () => {
   expect(schema?.types.has("io.k8s.api.core.v1.PodSpec")).toBe(false);
 });
 
-test("brackets, quotes and escapes in strings do not end a definition", () => {
+test("brackets, quotes and escapes in strings do not end a definition", async () => {
   const text = fc.array(fc.constantFrom("{", "}", "[", "]", '"', "\\", "a", "\n")).map((parts) => parts.join(""));
   const json = fc.oneof(
     fc.jsonValue(),
@@ -43,7 +43,7 @@ test("brackets, quotes and escapes in strings do not end a definition", () => {
     const texts = JSON.parse(printJson(value));
     expect([JSON.stringify(JSON.parse(texts.A)), texts.B]).toEqual([JSON.stringify(definition), "{}"]);
   });
-  fc.assert(law, { numRuns: 200 });
+  await fc.assert(law, { numRuns: 200 });
 });
 
 test.each(["", "<html>", '{"paths":{"a":[', '{"paths":{"a":"b', '{"components":{"schemas":{"A":{}}}} x'])(

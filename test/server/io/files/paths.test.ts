@@ -1,5 +1,5 @@
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { joinName, toAbsolutePath, toRelativePath } from "../../../../server/io/files/paths.ts";
 
@@ -8,8 +8,8 @@ const paths = fc
   .array(names, { maxLength: 4 })
   .chain((parts) => fc.constantFrom(parts.join("/"), `/${parts.join("/")}`));
 
-test("the shortcuts agree with Node's functions", () => {
-  fc.assert(
+test("the shortcuts agree with Node's functions", async () => {
+  await fc.assert(
     fc.property(paths, paths, names, (folder, other, name) => {
       expect(toAbsolutePath(folder)).toBe(path.resolve(folder));
       expect(joinName(folder, name)).toBe(path.join(folder, name));

@@ -6,7 +6,7 @@ import { packTgzArchive, unpackTgzArchive } from "../../../../server/io/remoteSo
 const limits = { maxBytes: 2 ** 20, maxFiles: 3 };
 const pack = (files: Readonly<Record<string, string>>): Buffer => packTgzArchive(new Map(Object.entries(files)));
 
-function packEmptyEntry(data: HeaderData, before: Buffer = Buffer.alloc(0)): Buffer {
+function packEmptyEntry(data: HeaderData, before: Uint8Array = Buffer.alloc(0)): Buffer {
   const block = Buffer.alloc(512);
   new Header({ size: 0, type: "File", ...data }).encode(block);
   return gzipSync(Buffer.concat([before, block, Buffer.alloc(1024)]));

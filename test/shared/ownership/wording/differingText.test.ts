@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
 
@@ -16,7 +16,7 @@ test.each([
   ["a late list item", [long, "x"], [long, "y"], ['…"x"]', '…"y"]']],
 ])("shows %s", (_, first, second, shown) => expect(shortenDifferingValues(first, second)).toEqual(shown));
 
-test("different strings never look the same", () => {
+test("different strings never look the same", async () => {
   const text = fc.array(fc.constantFrom("a", "b", " ", "\n", ":", long, " ".repeat(50))).map((parts) => parts.join(""));
   const property = fc.property(
     text,
@@ -30,5 +30,5 @@ test("different strings never look the same", () => {
       expect(first).not.toBe(second);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });
