@@ -4,6 +4,7 @@
  */
 import { promisify } from "node:util";
 import { gunzip, gzipSync } from "node:zlib";
+import { Parser } from "tar/core/raw";
 import { getErrorCode } from "../files/readErrors.ts";
 
 export interface ArchiveLimits {
@@ -26,7 +27,7 @@ export async function unpackTgzArchive(
 ): Promise<ArchiveContents> {
   try {
     const tar = await promisify(gunzip)(gzippedTar, { maxOutputLength: Math.max(maxBytes, 1) });
-    return await readTarFiles(tar, maxFiles);
+    return readTarFiles(tar, maxFiles);
   } catch (error) {
     return getErrorCode(error) === "ERR_BUFFER_TOO_LARGE"
       ? { problem: `unpacks to more than ${Math.ceil(maxBytes / 2 ** 20)} MiB` }
@@ -34,8 +35,7 @@ export async function unpackTgzArchive(
   }
 }
 
-async function readTarFiles(tar: Buffer, maxFiles: number): Promise<ArchiveContents> {
-  const { Parser } = await import("tar/core/raw");
+function readTarFiles(tar: Buffer, maxFiles: number): ArchiveContents {
   const files = new Map<string, Buffer>();
   // Unlike the library's commands, its parser does not unpack a second layer of compression, past our limit on the size.
   const parser = new Parser({ strict: true });
