@@ -82,6 +82,7 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 26
+          check-latest: true
       - run: npm ci --ignore-scripts
       - run: node esbuild.mjs
       - run: node scripts/executable.ts
