@@ -1,6 +1,6 @@
 /** Which files, programs and addresses our programs may use, depending on how far the user trusts the workspace. */
 import { realpathSync } from "node:fs";
-import { join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import type { Sandbox } from "./sandbox.ts";
 import type { Access } from "./watched.ts";
 
@@ -28,6 +28,9 @@ export function forbidden(
     .map((access) => describeAccess(access, sandbox));
 }
 
+/** The libraries that Node.js is linked with. A newer compiler's may lie outside the system's folders. */
+const { sharedObjects } = process.report.getReport() as { readonly sharedObjects: readonly string[] };
+
 /** Every program needs these. */
 const system = [
   "/etc/",
@@ -39,7 +42,7 @@ const system = [
   "/dev/urandom",
   dist,
   join(dist, "..", "package.json"),
-  realpathSync(process.execPath),
+  ...[process.execPath, ...sharedObjects.filter((file) => isAbsolute(file))].map((file) => realpathSync(file)),
 ];
 
 function isAllowed(
