@@ -50,7 +50,7 @@ export async function fluxRows(bench: Bench, wanted: readonly string[]): Promise
   if (!["deployed", "editor", "changed"].some((name) => wanted.includes(name))) return rows;
   const refusedCount = await deployRepository(server, path.join(root, "flux"), folder, env);
   if (refusedCount > 0) console.log(`The server refused ${refusedCount} objects of the repository.`);
-  const whole = await check("flux", /Nothing changes: [\d,]{3,} objects/);
+  const whole = await check("flux", /Nothing changes: [\d,]{3,} objects/, "--out-of-scope", "not-fetched");
   if (wanted.includes("deployed"))
     rows.push(
       ratioRow("the repository deployed and untouched / that loop", whole.ms, baseline, 1),

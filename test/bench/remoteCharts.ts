@@ -20,16 +20,38 @@ const archive = "../shop-1.0.0.tgz";
 
 export async function remoteChartRows(bench: Bench): Promise<readonly Row[]> {
   const { time, root } = bench;
+  await installFluxKinds(bench);
   await fillCache(bench);
   const check = ["env", `KUBECTL_OWNERSHIP_CACHE=${root}/cache`, ...cli, "check", "-f", "."];
   const loop = `for file in release*.yaml; do helm template "\${file%.yaml}" ${archive} --set replicas=2; done`;
-  const ours = await time("releases", check, /\b360 to create/);
+  const ours = await time("releases", check, /\b421 to create/);
   const baseline = await time("releases", ["sh", "-c", loop], /release59/);
   return [
     ratioRow(`check ${releaseCount} HelmReleases of a cached chart / a loop of helm template`, ours.ms, baseline.ms, 1),
     memoryRow(ours, 600),
     ...(await editRows(bench)),
   ];
+}
+
+/** Without these CRDs, the apply of a HelmRelease is predicted to fail. */
+async function installFluxKinds({ write, time }: Bench): Promise<void> {
+  const printCrd = (group: string, version: string, kind: string, plural: string): string =>
+    `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: ${plural}.${group}}
+spec:
+  group: ${group}
+  scope: Namespaced
+  names: {kind: ${kind}, plural: ${plural}}
+  versions:
+  - {name: ${version}, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+`;
+  write({
+    "crds/release.yaml": printCrd("helm.toolkit.fluxcd.io", "v2", "HelmRelease", "helmreleases"),
+    "crds/repository.yaml": printCrd("source.toolkit.fluxcd.io", "v1", "HelmRepository", "helmrepositories"),
+  });
+  await time("crds", ["kubectl", "apply", "-f", "."], /created/);
+  await time("crds", ["kubectl", "wait", "--for=condition=Established", "-f", "."], /condition met/);
 }
 
 function releaseText(name: string, values = "replicas: 2"): string {
@@ -76,7 +98,7 @@ async function fillCache({ write, time, root }: Bench): Promise<void> {
     "release0.yaml",
     "--fetch=127.0.0.1",
   ];
-  await time("releases", fetch, /6 to create/).finally(() => server.close());
+  await time("releases", fetch, /7 to create/).finally(() => server.close());
 }
 
 async function editRows({ time, root, env }: Bench): Promise<readonly Row[]> {
