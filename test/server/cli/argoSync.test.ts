@@ -48,6 +48,13 @@ const withInstanceLabel = (object: Manifest) => ({
   ...object,
   metadata: { ...object.metadata, labels: { "app.kubernetes.io/instance": "shop" } },
 });
+const toResource = (name: string, status?: string): Json => ({
+  version: "v1",
+  kind: "ConfigMap",
+  namespace: "shop",
+  name,
+  status,
+});
 const inWave = (wave: number): Json => ({ "sync-wave": String(wave) });
 const syncs = "syncs changed";
 const noSync = "no-sync unchanged";
@@ -145,8 +152,18 @@ test.each<[string, Commit, readonly string[]]>([
   ],
   [
     "nothing is left",
-    { before: [a], after: [] },
+    { before: [a], after: [], status: { resources: [toResource("a", "Synced")] } },
     ["blocked would-empty", "delete a later", "warning deferred-apply", deletion],
+  ],
+  [
+    "nothing is left but an object that has copied a tracking annotation",
+    {
+      before: [a],
+      after: [],
+      otherLiveObjects: [{ ...toLive(a, "shop"), metadata: { ...toLive(a, "shop").metadata, name: "copy" } }],
+      status: { resources: [toResource("a", "Synced"), toResource("copy")] },
+    },
+    [syncs, "delete a", deletion],
   ],
   [
     "allowEmpty",
@@ -713,7 +730,7 @@ test("an Application without pruning ends Synced if another one takes its remove
 });
 
 test("text and Markdown state the verdict, and diff finds nothing in an untouched Application", async () => {
-  const blocked = { before: [a], after: [] };
+  const blocked = { before: [a], after: [], status: { resources: [toResource("a", "Synced")] } };
   expect((await run(blocked, "check -R -f .")).stdout).toContain("\nSync is blocked: shop\n");
   expect((await run(blocked, "check -R -f . -o markdown")).stdout).toMatch(/\*\*Sync is blocked:\*\* .*shop/);
   expect(await run({ before: [a, hook()] }, "diff -R -f .")).toMatchObject({ code: 0, stdout: "" });

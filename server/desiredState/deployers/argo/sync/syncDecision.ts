@@ -188,15 +188,24 @@ function findReasonNotToSync(config: DeployerConfig, unit: UnitSteps): SyncOutco
     return block("retries-exhausted", "its last sync failed, and its source has not changed", "Start a sync by hand");
   if (lastPhase === "Succeeded" && !hasAutomatedOption(config, "selfHeal"))
     return startNothing("self-heal-disabled", "stays-out-of-sync", "its source has not changed, and selfHeal is off");
-  if (
-    !hasAllObjects ||
-    members.length > 0 ||
-    !hasAutomatedOption(config, "prune") ||
-    hasAutomatedOption(config, "allowEmpty")
-  )
-    return undefined;
+  const isGuarded = hasAutomatedOption(config, "prune") && !hasAutomatedOption(config, "allowEmpty");
+  if (!isGuarded || !prunesEverything(config, unit)) return undefined;
   const nextStep = "To delete them all, sync by hand with prune, or set automated.allowEmpty";
   return block("would-empty", "automated sync refuses to delete all of its objects", nextStep);
+}
+
+/**
+ * Whether Argo CD would prune every resource that it lists for the Application. It also lists an object that has only
+ * copied another's tracking annotation, as operators' children often do. That one has no sync status, and is not pruned.
+ */
+function prunesEverything({ liveController }: DeployerConfig, { steps, hasAllObjects }: UnitSteps): boolean {
+  const isPrunable = (resource: Value): boolean =>
+    stringAt(resource, "status") !== undefined || valueAt(resource, "requiresPruning") === true;
+  return (
+    hasAllObjects &&
+    steps.every(({ role }) => role !== "member") &&
+    listAt(liveController, "status", "resources").every(isPrunable)
+  );
 }
 
 /**
