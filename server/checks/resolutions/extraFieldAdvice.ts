@@ -16,7 +16,7 @@ import { findFailedRevision } from "../../../shared/ownership/model/releaseState
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { formatList } from "../../../shared/util/text.ts";
+import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { pointToGuide } from "../rules/advice/guides.ts";
 import { canBeCopiedIntoFile } from "../rules/removals/keepingAdvice.ts";
 import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
@@ -84,7 +84,7 @@ function describeWithheldFields({ leftovers }: Dispute, retirement: Retirement):
     leftovers.some((leftover) => pathsOverlap(leftover.path, path)),
   );
   return [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) =>
-    warn(`Removing ${formatFieldPaths(fields)} would ${harm}, so no command does`),
+    warn(`Removing ${formatFieldPaths(fields)} would ${harm}, so ${pluralize(fields.length, "it stays", "they stay")}`),
   );
 }
 

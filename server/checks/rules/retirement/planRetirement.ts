@@ -52,7 +52,9 @@ import {
   getEntryOutcome,
   isCurrentEntry,
   isWholeObjectKnown,
+  type Leftover,
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { isLiveValueMarked } from "../../../../shared/ownership/prediction/valueMarks.ts";
 import { listRefusedFields } from "../../../../shared/ownership/refusals/outcome.ts";
 import {
   type KubectlObjectTarget,
@@ -156,6 +158,7 @@ function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEn
       "what the next apply deletes is not known, because the file may be partial, is repeated, or has no schema",
     );
   const planStep = applier.with === "server-side" ? planMerge : planRemoval;
+  if (planStep === planRemoval) withheld.push(...findUnrecordableLeftovers(snapshot, entries, withheld));
   return {
     entries,
     ...planHarmlessStep(snapshot, withheld, (kept) => planStep({ snapshot, applier, target, entries, withheld: kept })),
@@ -362,10 +365,26 @@ function findAliasesToDelete(snapshot: Snapshot, passedFields: FieldSet): FieldS
 }
 
 function planRemoval({ snapshot, target, entries, withheld }: StepRequest): RetirementStep | undefined {
-  const leftovers = findDeployerLeftovers(snapshot).filter(({ owner }) => entries.includes(owner));
-  const removal = planValueRemoval(snapshot, target, leftovers, withheld);
+  const removal = planValueRemoval(snapshot, target, listLeftoversOf(snapshot, entries), withheld);
   // A retirement promises that it can be undone.
   return removal?.undoOperations === undefined ? undefined : removal;
+}
+
+function listLeftoversOf(snapshot: Snapshot, entries: readonly ManagedFieldsEntry[]): readonly Leftover[] {
+  return findDeployerLeftovers(snapshot).filter(({ owner }) => entries.includes(owner));
+}
+
+/** The leftovers whose values no undo file may hold. They stay, so that the others can still be removed. */
+function findUnrecordableLeftovers(
+  snapshot: Snapshot,
+  entries: readonly ManagedFieldsEntry[],
+  withheld: readonly WithheldField[],
+): readonly WithheldField[] {
+  // A Secret's patch holds masks in place of its values.
+  if (snapshot.object.kind === "Secret") return [];
+  return listLeftoversOf(snapshot, entries)
+    .filter(({ path }) => isLiveValueMarked(snapshot, path) && !withheld.some((kept) => pathsOverlap(kept.path, path)))
+    .map(({ path }) => ({ path, harm: "write a possible credential into the undo file" }));
 }
 
 /** Plans the patch that removes these fields from the live object, apart from the withheld ones. */

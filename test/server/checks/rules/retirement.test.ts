@@ -4,6 +4,7 @@ import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapsh
 import { simulateCommand } from "../../../../server/checks/rules/commands/simulateCommand.ts";
 import { planRetirement, type Retirement } from "../../../../server/checks/rules/retirement/planRetirement.ts";
 import { describeRetirement } from "../../../../server/checks/rules/retirement/retirementText.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { fromPlainJson, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -131,6 +132,27 @@ data:
       expect.stringMatching(/^data\.password stays with "helm": taking it would overwrite a Secret's value/),
       expect.stringMatching(/^The next apply still conflicts on data\.password/),
     ]));
+
+  test("write a credential into the undo file, and the other leftovers still go", () => {
+    const snapshot = readSnapshot(`
+//- manifest manager=kubectl-client-side-apply with=client-side
+kind: ConfigMap
+data: {level: info}
+//- live context=prod
+metadata: {name: web, namespace: shop}
+data:
+  level: info                 # @helm=Update
+  debug: "on"                 # @helm=Update
+  password: Zk3mQ9vXr2LpT7wY  # @helm=Update
+`);
+    const retirement = retireHelm(snapshot);
+    const { removed = [], operations = [], undoOperations = [] } = retirement.step ?? {};
+    expect(removed.map(({ path }) => printPath(path))).toEqual([".data.debug"]);
+    expect(printJson([...operations, ...undoOperations])).not.toContain("Zk3m");
+    expect(describeRetirement(snapshot, retirement)).toContain(
+      'data.password stays with "helm": taking it would write a possible credential into the undo file',
+    );
+  });
 
   test("delete a claim", () =>
     expect(
