@@ -145,6 +145,12 @@ export function findUnfinishedRun(result: ProgramResult, maxMs: number = default
   const limit = findReachedLimit(result, maxMs);
   if (limit !== undefined) return { reason: `was stopped at this check's limit of ${limit}`, isAtLimit: true };
   const { failureCode } = result;
+  // Go ignores SIGXCPU, so our CPU limit ends it with the same signal as the system's out-of-memory killer.
+  if (failureCode === "SIGKILL")
+    return {
+      reason: `was stopped by the system, or at this check's limit of ${maxCpuSeconds} s of CPU`,
+      isAtLimit: true,
+    };
   return failureCode === undefined
     ? undefined
     : { reason: `did not run to its end (${failureCode})`, isAtLimit: false };
@@ -157,7 +163,7 @@ const outOfMemoryPattern =
 function findReachedLimit({ failureCode, exitCode, stderr }: ProgramResult, maxMs: number): string | undefined {
   if (failureCode === "ETIMEDOUT") return `${maxMs / 1000} s`;
   if (failureCode === "EFBIG") return `${maxOutputBytes / 2 ** 20} MiB of output`;
-  if (failureCode === "SIGKILL" || failureCode === "SIGXCPU") return `${maxCpuSeconds} s of CPU`;
+  if (failureCode === "SIGXCPU") return `${maxCpuSeconds} s of CPU`;
   // A chart's `fail` can print the same words, but Helm then exits with 1.
   const hasCrashed = process.platform === "linux" && exitCode !== 0 && exitCode !== 1;
   return hasCrashed && outOfMemoryPattern.test(stderr) ? `${maxMemoryKiB / 2 ** 20} GiB of memory` : undefined;

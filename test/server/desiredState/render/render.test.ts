@@ -275,6 +275,11 @@ test.each([
     "kubectl: neither kubectl nor kustomize was found in PATH: install one, or name it in KUBECTL_OWNERSHIP_KUBECTL or the setting fieldOwnership.tools.kubectl",
   ],
   ["hangs", "exec /bin/sleep 1000", "tooLarge: kubectl was stopped at this check's limit of 0.5 s"],
+  [
+    "is killed",
+    "kill -KILL $$",
+    "tooLarge: kubectl was stopped by the system, or at this check's limit of 10 s of CPU",
+  ],
   ["reports an error", "echo 'error: no such patch' >&2; exit 1", "failed: kubectl says: no such patch"],
   [
     "prints endlessly",
