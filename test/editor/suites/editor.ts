@@ -33,6 +33,17 @@ export async function writeFile(file: string, text: string): Promise<void> {
 
 export const readFromDisk = (file: string): string => readFileSync(workspaceFile(file).fsPath, "utf8");
 
+/**
+ * Reads `.field-ownership.yaml`, and throws while the editor still saves it. The text is on the disk before the save
+ * ends, and until then closing the file would ask, and deleting it would fail the save.
+ */
+export function readSavedConfig(): string {
+  const file = ".field-ownership.yaml";
+  const document = vscode.workspace.textDocuments.find(({ uri }) => uri.fsPath === workspaceFile(file).fsPath);
+  assert.ok(!document?.isDirty, `${file} is not saved yet`);
+  return readFromDisk(file);
+}
+
 /** Runs a command line in a folder of the workspace, and returns its output. */
 export async function runInShell(command: string, folder = ""): Promise<string> {
   return (await promisify(exec)(command, { cwd: workspaceFile(folder).fsPath })).stdout;

@@ -15,6 +15,7 @@ import {
   openQuickFixes,
   pictures,
   readFromDisk,
+  readSavedConfig,
   row,
   typeInMenu,
   workspaceFile,
@@ -209,7 +210,7 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await typeInMenu("installer");
       await shows(row, "Only export.yaml");
       await typeInMenu("Only");
-      await eventually("the saved answer", () => assert.match(readFromDisk(".field-ownership.yaml"), /installer/));
+      await eventually("the saved answer", () => assert.match(readSavedConfig(), /installer/));
       await showsInReview("A new cluster would lack data.NodeHosts");
       await vscode.commands.executeCommand("workbench.action.closeAllEditors");
       await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));

@@ -16,6 +16,7 @@ import {
   open,
   openHover,
   putCaret,
+  readSavedConfig,
   row,
   settle,
   squiggles,
@@ -180,6 +181,7 @@ export const run: () => Promise<void> = suite({
       assert.equal(await statusBar(), "delivery/prod: 4 apply conflicts · live/deployment.yaml"),
     );
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
+    await eventually("the saved choice", readSavedConfig);
     await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
     await vscode.workspace.fs.delete(workspaceFile("delivery"), { recursive: true });
     await vscode.commands.executeCommand("workbench.action.closeAllEditors");
@@ -200,10 +202,9 @@ export const run: () => Promise<void> = suite({
     await shows(".quick-input-widget", "Its name, as helm list shows it");
     await press("Enter");
     await click(row, "Only the chart's own");
-    await eventually("the release", async () => {
-      const rules = await vscode.workspace.fs.readFile(workspaceFile(".field-ownership.yaml"));
-      assert.equal(new TextDecoder().decode(rules), "paths:\n- path: delivery/**\n  release: delivery\n");
-    });
+    await eventually("the release", () =>
+      assert.equal(readSavedConfig(), "paths:\n- path: delivery/**\n  release: delivery\n"),
+    );
     await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
     await vscode.workspace.fs.delete(workspaceFile("delivery"), { recursive: true });
     await vscode.commands.executeCommand("workbench.action.closeAllEditors");

@@ -6,6 +6,7 @@ import {
   hover,
   open,
   readFromDisk,
+  readSavedConfig,
   replace,
   row,
   squiggles,
@@ -18,7 +19,7 @@ import { eventually, suite } from "./suite.ts";
 
 function expectEntry(text: string): Promise<void> {
   return eventually("the entry", () => {
-    const config = readFromDisk(".field-ownership.yaml");
+    const config = readSavedConfig();
     assert.ok(config.endsWith(text), config);
   });
 }

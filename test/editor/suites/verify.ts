@@ -9,6 +9,7 @@ import {
   open,
   pictures,
   placeOf,
+  readSavedConfig,
   row,
   settle,
   showTooltip,
@@ -145,12 +146,8 @@ export const run: () => Promise<void> = suite({
       await typeInMenu("Only");
       const expected =
         "# who applies what\npaths:\n- path: other.yaml # not this one\n  manager: ops\n- path: web.yaml\n  manager: ci-bot\n  applyWith: server-side\n";
-      await eventually("the rule is saved", async () =>
-        assert.equal(await textOfFile(".field-ownership.yaml"), expected),
-      );
+      await eventually("the rule is saved", () => assert.equal(readSavedConfig(), expected));
       await pictures("rule-written");
-      // The file is shown before it is saved: VS Code would ask.
-      await vscode.workspace.saveAll();
       await vscode.commands.executeCommand("workbench.action.closeEditorsInOtherGroups");
       await open("web.yaml");
       await showTooltip("admin", "Applied server-side as ci-bot");
@@ -172,11 +169,7 @@ export const run: () => Promise<void> = suite({
     await press("Enter");
     await click(row, "Only anywhere.yaml");
     const expected = "paths:\n- path: anywhere.yaml\n  namespace: kube-system";
-    await eventually("the rule is saved", async () =>
-      assert.equal((await textOfFile(".field-ownership.yaml")).trimEnd(), expected),
-    );
-    // The file is shown before it is saved: VS Code would ask.
-    await vscode.workspace.saveAll();
+    await eventually("the rule is saved", () => assert.equal(readSavedConfig().trimEnd(), expected));
     await vscode.commands.executeCommand("workbench.action.closeEditorsInOtherGroups");
     await open("anywhere.yaml");
     await click(statusItem, "1 to create");
