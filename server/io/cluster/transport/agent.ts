@@ -2,6 +2,7 @@
  * Creates the HTTP agent for one server and certificate set, with keep-alive, kubectl's TLS verification and proxy
  * support. Counterpart in Go: net/http.Transport, client-go transport.TLSConfigFor.
  */
+import { once } from "node:events";
 import http from "node:http";
 import https from "node:https";
 import { isIP } from "node:net";
@@ -42,9 +43,15 @@ export function createAgent(route: ApiServerRoute, certificates: TlsCertificates
   // Node calls `agent.createConnection` for each new connection, so override it to tunnel through the proxy.
   const connect = callbackify(async (): Promise<Duplex> => {
     const socket = await openTunnel(proxy, server, trustOptions);
-    return isHttps
-      ? tls.connect({ socket, host: getHostWithoutBrackets(server), servername, ...trustOptions })
-      : socket;
+    if (!isHttps) return socket;
+    const tlsSocket = tls.connect({ socket, host: getHostWithoutBrackets(server), servername, ...trustOptions });
+    // Node refuses a socket that has unread bytes, and on a busy machine the server's part of the handshake is there
+    // before the request takes the socket.
+    await once(tlsSocket, "secureConnect", { signal: AbortSignal.timeout(maxTunnelMs) }).catch((error: unknown) => {
+      tlsSocket.destroy();
+      throw error;
+    });
+    return tlsSocket;
   });
   agent.createConnection = (_, callback = () => undefined) => void connect(callback);
   return agent;
