@@ -1,5 +1,8 @@
+import { readFileSync } from "node:fs";
+import { promisify } from "node:util";
 import { afterEach, expect, test } from "vitest";
 import { parseClusterEntry } from "../../../../server/io/cluster/config/kubeconfigFile.ts";
+import { createAgent } from "../../../../server/io/cluster/transport/agent.ts";
 import { resolveRoute } from "../../../../server/io/cluster/transport/route.ts";
 import { type ApiServer, certificateFile, startApiServer } from "../../../support/apiServer.ts";
 import { connectTo } from "../../../support/connectTo.ts";
@@ -96,6 +99,21 @@ test.each(proxies)("behind an %s proxy a certificate must be for the server's ad
   );
   expect(await ask(server, { ...away, server: "https://[fd00::1]:6443", "tls-server-name": "localhost" })).toBe("ok");
   expect(proxy.tunnels).toEqual(["10.1.2.3:6443", "[fd00::1]:6443", "[fd00::1]:6443"]);
+});
+
+// Node refuses a socket on which the server's part of the handshake waits to be read.
+test.each(proxies)("an %s tunnel has finished its handshake when a request gets it", async (_, scheme, start) => {
+  const server = await startServer();
+  const proxy = await kept(start());
+  const fields = { server: server.url, "proxy-url": `${scheme}//${proxy.host}` };
+  const cluster = parseClusterEntry("c", new Map(Object.entries(fields)), "/", []);
+  const route = resolveRoute({ cluster, user: undefined }, {});
+  if ("problem" in route) throw new Error(route.problem);
+  const certificateAuthority = readFileSync(certificateFile, "utf8");
+  const agent = createAgent(route.value, { certificateAuthority, clientCertificate: "", key: "" });
+  const socket = await promisify(agent.createConnection)({});
+  expect(socket).toHaveProperty("authorized", true);
+  socket.destroy();
 });
 
 test("an HTTPS proxy is verified against the cluster's CA", async () => {
