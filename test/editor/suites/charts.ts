@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import { conflictReviewSteps } from "./conflictReview.ts";
 import { contestedFieldSteps } from "./contestedFields.ts";
-import { agreeToConnect, chooseInMenu, open, readSavedConfig, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { agreeToConnect, chooseInMenu, expectEntry, open, squiggles, statusItem, workspaceFile } from "./editor.ts";
 import { firstFixSteps } from "./firstFixes.ts";
 import { leaveToOwnerSteps } from "./leaveToOwner.ts";
 import { picture, shows, textsOf } from "./page.ts";
@@ -11,13 +11,6 @@ import { lens, openPreview, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const unconfigured = "not checked: choose a Helm release";
-
-function expectEntry(text: string): Promise<void> {
-  return eventually("the entry", () => {
-    const config = readSavedConfig();
-    assert.ok(config.endsWith(text), config);
-  });
-}
 
 export const run: () => Promise<void> = suite({
   "values.yaml has a status before any setup, and connecting finds the only release": async () => {

@@ -44,6 +44,14 @@ export function readSavedConfig(): string {
   return readFromDisk(file);
 }
 
+/** Waits until the saved `.field-ownership.yaml` ends with this text. */
+export function expectEntry(text: string): Promise<void> {
+  return eventually("the entry", () => {
+    const config = readSavedConfig();
+    assert.ok(config.endsWith(text), config);
+  });
+}
+
 /** Runs a command line in a folder of the workspace, and returns its output. */
 export async function runInShell(command: string, folder = ""): Promise<string> {
   return (await promisify(exec)(command, { cwd: workspaceFile(folder).fsPath })).stdout;

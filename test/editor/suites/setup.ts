@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import {
   agreeToConnect,
+  expectEntry,
   hover,
   open,
   readFromDisk,
-  readSavedConfig,
   replace,
   row,
   squiggles,
@@ -16,13 +16,6 @@ import {
 import { click, picture, press, shows, type } from "./page.ts";
 import { clickLens, lens } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
-
-function expectEntry(text: string): Promise<void> {
-  return eventually("the entry", () => {
-    const config = readSavedConfig();
-    assert.ok(config.endsWith(text), config);
-  });
-}
 
 /** The file's Deployment was scaled to `liveReplicas`. */
 function findRelease(file: string, release: string, liveReplicas: number): () => Promise<void> {
