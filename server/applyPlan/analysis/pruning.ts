@@ -25,9 +25,9 @@ import { belongsToRelease, type Inventory } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
-import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
 import { type DataScope, fetchOwnedClaims, judgeRemovals, listDeletingVolumes } from "./dataEvidence.ts";
 import { type Departures, decideOutcomes, listDepartures, needsRead } from "./deletionTable.ts";
+import { type CascadedRemovals, findCascadedRemovals } from "./liveInventories.ts";
 import type { PlacementResolver } from "./placements.ts";
 import {
   createRemovalFindings,

@@ -17,6 +17,7 @@
  */
 
 export type { FileAnalyzer } from "./analysis.ts";
+export { type CascadeRow, followCascade, type InventoryEntry, type OwnerInventory } from "./cascade.ts";
 export { createDeletionFinding } from "./deletionFinding.ts";
 export { unrenderedPartCondition } from "./deletionTable.ts";
 export { listFixesInRange } from "./fileFixes.ts";

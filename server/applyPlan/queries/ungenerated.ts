@@ -17,8 +17,8 @@ import {
 } from "../../desiredState/deployers/public.ts";
 import type { ClusterTarget, ListFailure, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";
 import { formatKindNamespaceName } from "../../io/files/public.ts";
-import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { fetchOwnedClaims } from "../analysis/dataEvidence.ts";
+import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/liveInventories.ts";
 import { mergeCascadedRemovals } from "../analysis/pruning.ts";
 import type { RemovedObject } from "../analysis/removalFindings.ts";
 import { getTargetId } from "../openFiles/targets.ts";

@@ -6,9 +6,9 @@
 
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { listCrdsOfVersionedObjects } from "../analysis/liveCrds.ts";
+import { readUntilNoNewObjects } from "../analysis/liveInventories.ts";
 import { listOtherUnitReads } from "../analysis/otherUnits.ts";
 import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
 import { listSecondOwnerReads } from "../analysis/secondOwners.ts";

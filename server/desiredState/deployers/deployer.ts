@@ -306,8 +306,11 @@ export interface CascadingDeletion {
   readonly ignoresTracking?: true;
   /** Without `managedObjectKeys`: the namespace of this cluster in which its PVCs can be found by their labels. */
   readonly claimNamespace?: string | undefined;
-  /** Undefined if the live object does not show whether it is deleted. */
-  deletesObject(liveObject: Value): boolean | undefined;
+  /**
+   * Undefined if the live object does not show whether it is deleted. `isAsSent` is set if all of its fields come from
+   * the deployer.
+   */
+  deletesObject(liveObject: Value, isAsSent?: boolean): boolean | undefined;
 }
 
 export type ControllerObject = Pick<

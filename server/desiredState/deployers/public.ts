@@ -26,6 +26,7 @@ export {
   readLiveController,
 } from "./deployedBy.ts";
 export {
+  type CascadingDeletion,
   type ControllerObject,
   type Deployer,
   type DeployerConfig,

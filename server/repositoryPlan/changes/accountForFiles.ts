@@ -28,7 +28,7 @@ import {
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
-import { findPossibleCascade } from "./baseCascade.ts";
+import { findPossibleCascade } from "./baseLosses.ts";
 import { hasWrittenObjects } from "./buildRecords.ts";
 import type { Sides } from "./changedInputs.ts";
 import { createFileReaderFinder, type FileReaders } from "./fileReaders.ts";

@@ -4,12 +4,11 @@
  * whatever was not rendered, and its outcome is "unknown" unless something decides it.
  */
 
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { DataImpact } from "../../../shared/ownership/model/data.ts";
 import {
   type DeletionDoubt,
-  type DeletionOutcome,
   type DeletionRow,
   deleteUnless,
   toDeletionRow,
@@ -32,7 +31,8 @@ import {
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
-import { type CascadedObject, followCascade, isDeletedWith } from "./baseCascade.ts";
+import { type DataJudge, followBaseCascade, isDeletedWith } from "./baseInventories.ts";
+import { listLosses } from "./baseLosses.ts";
 import type { Sides } from "./changedInputs.ts";
 import { judgeDataInChange } from "./dataKinds.ts";
 import { type Departure, getIdentity, listInventoryDepartures, listUntrackedDepartures } from "./departures.ts";
@@ -64,7 +64,7 @@ export interface BaseRows {
   listRowsOfRemovedRoot(root: ApplyUnit): Promise<readonly BaseRow[]>;
   /** The base's units that a plan's unit deploys or generates. */
   listFormerChildren(unit: ApplyUnit): Promise<readonly ApplyUnit[]>;
-  judge(object: Value, paths: readonly (string | undefined)[]): DataImpact;
+  readonly judge: DataJudge;
 }
 
 /** One unit on both sides, and what its prediction says. */
@@ -89,9 +89,8 @@ const readGapCauses: readonly GapCause[] = ["not-permitted", "unreachable", "unl
 export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: boolean): BaseRows {
   const { head, base, revision } = sides;
   const isTakenOver = createTakeoverTest(sides, changes);
-  const judge: BaseRows["judge"] = (object, paths) => judgeDataInChange(sides, object, paths);
-  const listCascade = async (units: readonly ApplyUnit[]): Promise<readonly CascadedObject[]> =>
-    units.length === 0 ? [] : (await followCascade(base, units, judge)).objects;
+  const judge: DataJudge = (object, paths) => judgeDataInChange(sides, object, paths);
+  const follow = (units: readonly ApplyUnit[]) => followBaseCascade(base, units, judge);
 
   async function listFormerChildren(unit: ApplyUnit): Promise<readonly ApplyUnit[]> {
     const former = head.selections.has(unit.id) ? changes.findFormerUnit(unit) : undefined;
@@ -158,16 +157,15 @@ export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: 
     const dataImpact = leavesClaimsBehind(departure, ownImpact, newObjects) ? emptyClaimsImpact : ownImpact;
     const deletion = { ...toDeletionRow(pruned), dataImpact };
     // Deleting a deployer object deletes its objects at once, even those that another unit is about to take over.
-    const losses = (await listCascade(before.children.filter((child) => isDeletedWith(child, key)))).filter(
-      (cascaded) => deletionLosesData(cascaded) && !isPredicted(cascaded.key),
-    );
+    const cascade = await follow(before.children.filter((child) => isDeletedWith(child, key)));
+    const losses = listLosses(cascade).filter((loss) => !isPredicted(loss.key));
     const isBesideGap = versions?.missingKinds === "any" || versions?.missingKinds.includes(key.kind) === true;
     const isAtStake = deletionLosesData(deletion) || losses.length > 0;
     const isShown = isAtStake || (isSimulated && isBesideGap && row.version !== undefined);
     if (!isAtStake && !isSimulated && !isBesideGap && versions !== undefined)
       return [{ ...row, ...keep("inventory", "no deletion is predicted") }];
     const outcome = doubt === undefined && isShown ? deleteUnless(explainCondition(departure, after)) : unknown;
-    return [{ ...deletion, ...row, outcome }, ...losses.map((loss) => toLossRow(loss, outcome))];
+    return [{ ...deletion, ...row, outcome }, ...losses.map((loss) => ({ ...loss, outcome }))];
   }
 
   /** Gives a row to what goes with the deployer objects that the run deletes, where no inventory has listed it. */
@@ -175,13 +173,12 @@ export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: 
     const rows: BaseRow[] = [];
     for (const { object, file, range } of run.objects.filter(isCascadingDeletion)) {
       const children = (await listFormerChildren(run.unit)).filter((child) => isDeletedWith(child, object));
-      for (const cascaded of await listCascade(children)) {
-        const { key, isRemote, isLeftOut, deployedBy, standsForRelease } = cascaded;
-        const isLost = isSimulated && deletionLosesData(cascaded);
-        if (standsForRelease || !(isRemote || (isLost && (isLeftOut || !(await isTakenOver(key, deployedBy))))))
-          continue;
+      for (const row of (await follow(children)).rows) {
+        const { unit, isRemote } = row.deployedBy;
+        const isLost = isSimulated && deletionLosesData(row) && (row.isLeftOut || !(await isTakenOver(row.key, unit)));
+        if (!isRemote && !isLost) continue;
         const condition = isRemote ? otherClusterCondition : "It is known only from the files of the base branch";
-        rows.push({ ...toLossRow(cascaded, deleteUnless(condition)), location: { file, range } });
+        rows.push({ ...row, outcome: deleteUnless(condition), location: { file, range } });
       }
     }
     return rows;
@@ -202,9 +199,9 @@ export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: 
   /** Gives a row to the data that goes with a unit's deployer object. */
   async function listLossRows(unit: ApplyUnit, condition: string, mayMove = true): Promise<readonly BaseRow[]> {
     const rows: BaseRow[] = [];
-    for (const loss of (await listCascade([unit])).filter(deletionLosesData)) {
-      const isMoved = mayMove && (await isTakenOver(loss.key, loss.deployedBy));
-      rows.push(toLossRow(loss, isMoved ? { kind: "moved" } : deleteUnless(condition)));
+    for (const loss of listLosses(await follow([unit]))) {
+      const isMoved = mayMove && (await isTakenOver(loss.key, loss.deployedBy.unit));
+      rows.push({ ...loss, outcome: isMoved ? { kind: "moved" } : deleteUnless(condition) });
     }
     return rows;
   }
@@ -260,10 +257,6 @@ export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: 
 
 function keep(keptBy: NonNullable<BaseRow["keptBy"]>, reason: string): Pick<BaseRow, "outcome" | "keptBy"> {
   return { keptBy, outcome: { kind: "kept", reason } };
-}
-
-function toLossRow(cascaded: CascadedObject, outcome: DeletionOutcome): BaseRow {
-  return { ...toDeletionRow(cascaded), key: cascaded.key, owner: cascaded.owner, outcome };
 }
 
 /** The first row of an object wins. Objects with masked names share one. */

@@ -11,7 +11,7 @@ import { getStoredKey, isForOtherCluster, losesData } from "../../applyPlan/plan
 import type { ObjectFinding, PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { reinstallsRelease } from "../../checks/rules/public.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
-import { followCascade, isDeletedWith } from "./baseCascade.ts";
+import { followBaseCascade, isDeletedWith } from "./baseInventories.ts";
 import type { BaseRows } from "./baseRows.ts";
 import type { Sides } from "./changedInputs.ts";
 import { readUnitContent } from "./deployedObjects.ts";
@@ -38,7 +38,10 @@ export function createUnknownChartReporter(
     const units = (await listFormerChildren(run.unit)).filter((child) => isDeletedWith(child, key));
     if (units.length === 0) return [];
     const cause = isDeleted ? `they go with ${formatObjectKey(key)}` : "it is uninstalled first";
-    return (await followCascade(base, units, judge)).unknownReleases.map((release) => toUninstallRow(release, cause));
+    const { owners } = await followBaseCascade(base, units, judge);
+    return owners
+      .flatMap(({ inventory }) => inventory?.unknownReleases ?? [])
+      .map((release) => toUninstallRow(release, cause));
   }
 
   /** A release's data has no entry of its own, so its finding is on the entry that uninstalls it, and shares its timing. */

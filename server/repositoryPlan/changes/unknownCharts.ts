@@ -53,7 +53,7 @@ export async function listUnknownReleases(
 }
 
 /** Such as "the values of db ask for storage in persistence". */
-export function describeStorage({ name, storage }: Pick<UnknownRelease, "name" | "storage">): string {
+function describeStorage({ name, storage }: Pick<UnknownRelease, "name" | "storage">): string {
   const paths = formatPaths(storage);
   return `the values of ${name} ask for storage${paths && ` in ${paths}`}`;
 }

@@ -240,3 +240,20 @@ test.each([
     ).toHaveLength(gapCount);
   },
 );
+
+test("names the data below an Application that may stay with its parent", async () => {
+  const finalizers = ["resources-finalizer.argocd.argoproj.io"];
+  const application = (name: string, member: Manifest, metadata: object, spec: object = {}) => {
+    const [version, group] = member.apiVersion.split("/").reverse();
+    const resources = [{ group, version, kind: member.kind, namespace: "shop", name: member.metadata.name }];
+    const rest = { spec: { destination: { name: "in-cluster" }, ...spec }, status: { resources } };
+    return create("argoproj.io/v1alpha1", "Application", name, { ...metadata, finalizers }, rest);
+  };
+  const data = create("v1", "PersistentVolumeClaim", "data");
+  const inner = application("inner", data, {});
+  // Only Argo CD 3.4 and later honor this option on an Application.
+  const outer = application("outer", inner, trackedBy("root"), { syncPolicy: { syncOptions: ["Delete=false"] } });
+  const { deleted, messages } = await check(outer, [inner, data]);
+  expect(deleted).toEqual(["outer"]);
+  expect(messages).toContainEqual(expect.stringMatching(/^Data loss: .*may delete PersistentVolumeClaim shop\/data/));
+});

@@ -124,7 +124,8 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
     ignoresTracking: true,
     // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not
     // deleted.
-    deletesObject: (liveObject) => readReleaseAnnotations(liveObject) !== undefined && isDeletedByUninstall(liveObject),
+    deletesObject: (liveObject, isAsSent) =>
+      readReleaseAnnotations(liveObject) !== undefined && isDeletedByUninstall(liveObject, isAsSent),
   };
 }
 

@@ -9,9 +9,9 @@ import { isKeepPolicyFromChart } from "./resourcePolicy.ts";
  * tell.
  * Counterpart in Go: `filterManifestsToKeep`.
  */
-export function isDeletedByUninstall(liveObject: Value): boolean | undefined {
+export function isDeletedByUninstall(liveObject: Value, isAsSent = false): boolean | undefined {
   if (!isKeptByResourcePolicy(liveObject)) return true;
-  const isFromChart = isKeepPolicyFromChart(liveObject);
+  const isFromChart = isAsSent || isKeepPolicyFromChart(liveObject);
   return isFromChart === undefined ? undefined : !isFromChart;
 }
 

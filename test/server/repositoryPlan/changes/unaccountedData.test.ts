@@ -200,6 +200,28 @@ describe("a removed Flux Kustomization", () => {
   });
 });
 
+test.each([
+  [{}, ["shop/data"]],
+  [{ "helm.sh/resource-policy": "keep" }, []],
+])(
+  "a removed HelmRelease that was applied by hand follows its claim's annotations: %j",
+  async (annotations, losses) => {
+    const sourceRef = { kind: "GitRepository", name: "flux-system", namespace: "flux-system" };
+    const tree = {
+      "cluster/db.yaml": toYaml({
+        apiVersion: "helm.toolkit.fluxcd.io/v2",
+        kind: "HelmRelease",
+        metadata: { name: "db", namespace: "shop" },
+        spec: { interval: "1h", chart: { spec: { chart: "./db", sourceRef } } },
+      }),
+      "db/Chart.yaml": toYaml({ apiVersion: "v2", name: "db", version: "1.0.0" }),
+      "db/values.yaml": JSON.stringify({ dns: "Default" }),
+      "db/templates/claim.yaml": printClaim("data", { annotations }),
+    };
+    expect(await listLosses(tree, { "cluster/db.yaml": undefined })).toEqual(losses);
+  },
+);
+
 describe("an Application that is generated for each folder", () => {
   function printSet(namespace: string, forEachCluster = false): string {
     const { spec } = application("", "{{ .path.path }}", { name: "in-cluster", namespace });
