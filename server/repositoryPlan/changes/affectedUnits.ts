@@ -15,7 +15,7 @@
  *
  * What the two revisions add to a prediction, from the evidence in `buildRecords.ts`:
  * - `baseRows.ts` gives a row to each object that only the base deploys, before causes are located.
- * - `renderedEdits.ts` holds the objects that a plan sends against the unit's two renderings.
+ * - `editTable.ts` gives an outcome to each object that the head renders.
  * - `accountForFiles.ts` then gives each changed file a status.
  *
  * `inputChanges.ts` shows the changed inputs of what was not rendered. Env files, helper templates and Jsonnet are read

@@ -46,8 +46,8 @@ import { noteNewExemptions } from "./dataKinds.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
 import { type BaseDeletions, createBaseDeletions } from "./planBaseDeletions.ts";
+import { type EditContext, planEdits } from "./planEdits.ts";
 import { hasUnreadValues, haveOtherUnreadValues } from "./releaseValues.ts";
-import { type EditContext, settleEdits } from "./renderedEdits.ts";
 import { withUnresolvedChange } from "./unresolvedInputs.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
 import { findUnusedValues } from "./unusedValues.ts";
@@ -171,8 +171,8 @@ export function createBaseComparison(
       return plan;
     const versions = await records.findVersions(selection.unit);
     if (versions === undefined) return plan;
-    const checked = await settleEdits(plan, versions, {
-      sides,
+    const checked = await planEdits(plan, versions, {
+      root: revision.root,
       hasStates,
       isSimulated: standsForBase(plan.unit),
       isRealCluster: findClusterView === undefined,

@@ -153,6 +153,18 @@ describe("an object whose rendering is equal", () => {
   });
 });
 
+test("an edit of a definition that a later file overrides is compared with its own file", async () => {
+  const { type, viewWith, clickObject } = await start({
+    "k8s/a.yaml": settings("site", "one"),
+    "k8s/b.yaml": settings("site", "two"),
+  });
+  await type("k8s/a.yaml", "one", "three");
+  expect(await viewWith("  update ")).toContain("\nk8s (kubectl)\n  update shop/site (ConfigMap)\n1 note");
+  const diff = JSON.stringify(await clickObject("shop/site"));
+  expect(diff).toMatch(/mode: one.*mode: three/);
+  expect(diff).not.toContain("mode: two");
+});
+
 test("an edit that the cluster has already is named", async () => {
   const live = {
     apiVersion: "v1",
