@@ -32,12 +32,10 @@ import { getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
 import { settleAdoptedObjects } from "../simulation/adoptedObjects.ts";
 import { type DoubtContext, settleObjectFailures, settleUnitFailures } from "../simulation/doubtfulFailures.ts";
 import { settleFinishedJobs } from "../simulation/finishedJobs.ts";
-import { settleRepeatedChanges } from "../simulation/repeatedChanges.ts";
 import type { FindClusterView } from "../simulation/simulateBase.ts";
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
 import { doubtUnchangedObjects, settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
-import { settleUndeployedCreations } from "../simulation/undeployedChanges.ts";
-import { settleUnlistedEntries } from "../simulation/unlistedEntries.ts";
+import { planUndeployedChanges } from "../simulation/undeployedChanges.ts";
 import { accountForFiles } from "./accountForFiles.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { checkApiVersions } from "./apiVersions.ts";
@@ -222,12 +220,7 @@ export function createBaseComparison(
    * Removes the predictions that are artifacts of simulating the cluster, and marks the problems that the base has too.
    */
   async function settleSimulatedPlan(checked: Plan, planBase: EditContext["planBase"]): Promise<Plan> {
-    const withoutGuesses = settleUndeployedCreations(
-      await settleRepeatedChanges(checked, head, changes),
-      head,
-      changes,
-    );
-    const plan = markDuplicate(settleAdoptedObjects(settleUnlistedEntries(withoutGuesses, sides, changes), sides));
+    const plan = markDuplicate(settleAdoptedObjects(await planUndeployedChanges(checked, sides, changes), sides));
     const mayBeOld = listFindings([plan]).some((finding) => finding.severity === "error" || mayBePreexisting(finding));
     const basePlan = mayBeOld ? await planBase() : undefined;
     const marked = basePlan === undefined ? plan : markPreexisting(plan, basePlan);

@@ -1,53 +1,24 @@
-/**
- * A kustomization that only includes the folders of deployers would repeat each of their changes. Without a cluster,
- * such a change is put out of scope if a deployer's plan shows all of it, for the same object and file.
- */
+/** Finds the changes that a kustomization repeats, because it only includes the folders of deployers. */
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
-import { losesData } from "../../applyPlan/plan/public.ts";
-import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
+import type { PlannedObject } from "../../applyPlan/types/public.ts";
 import { type ApplyUnit, getObjectId } from "../../desiredState/deployers/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { ObjectDifference, ObjectVersions } from "../changes/objectVersions.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
-import { hasKnownManager, noKnownDeployer } from "./undeployedChanges.ts";
 
-export async function settleRepeatedChanges(plan: Plan, head: UnitTree, changes: UnitChanges): Promise<Plan> {
-  const { unit } = plan;
-  const isUndeployedOverlay =
-    unit.deployer === undefined && unit.source.kind === "kustomization" && changes.uses.get(unit) !== "applied";
-  const versions = isUndeployedOverlay ? await changes.records.findVersions(unit) : undefined;
-  if (versions === undefined) return plan;
-  const objects: PlannedObject[] = [];
-  for (const planned of plan.objects) {
-    const difference = mayRepeat(unit, planned) ? versions.differences.get(getObjectId(planned.object)) : undefined;
-    const deployer = difference && (await findDeployerOfChange(planned, difference, head, changes));
-    objects.push(deployer === undefined ? planned : leaveToDeployer(planned, unit, deployer));
-  }
-  return { ...plan, objects };
-}
-
-/** A loss of data is never left to another plan. */
-function mayRepeat(unit: ApplyUnit, planned: PlannedObject): boolean {
-  const { action, findings } = planned;
-  return (action === "create" || action === "update") && !hasKnownManager(unit, planned) && !findings.some(losesData);
-}
-
-function leaveToDeployer(planned: PlannedObject, unit: ApplyUnit, deployer: ApplyUnit): PlannedObject {
-  const { states: _, restartsPods: __, ...rest } = planned;
-  const reason = `its change is shown for ${deployer.name}, and neither Flux nor Argo CD builds ${unit.name}`;
-  return { ...rest, action: "outOfScope", notChecked: { ...noKnownDeployer, reason } };
-}
-
-/** Finds a deployer's unit that reads the object's file, and makes every edit of `difference` to the same object. */
-async function findDeployerOfChange(
+/** Finds a deployer's unit that reads the object's file, and makes every edit that `overlay` makes to that object. */
+export async function findDeployerOfChange(
+  overlay: ApplyUnit,
   { object, file }: PlannedObject,
-  difference: ObjectDifference,
   { catalog }: UnitTree,
   { records, affectedIds }: UnitChanges,
 ): Promise<ApplyUnit | undefined> {
+  if (overlay.deployer !== undefined || overlay.source.kind !== "kustomization") return undefined;
+  const difference = (await records.findVersions(overlay))?.differences.get(getObjectId(object));
+  if (difference === undefined) return undefined;
   const edits = [...listEdits(difference)];
   // A deployer may set the namespace, and add edits of its own.
   const showsChange = (other: ObjectDifference): boolean =>

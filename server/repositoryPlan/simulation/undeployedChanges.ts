@@ -1,9 +1,10 @@
 /**
- * Without a cluster, it is only a guess that kubectl applies the files that no GitOps controller reads. So their new
- * objects are put out of scope.
+ * Without a cluster, it is only a guess that kubectl applies the files that no GitOps controller reads. So a change that
+ * nothing seems to apply is put out of scope. Invariant: a deletion or a loss of data always stays in the plan.
  */
 
 import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
+import { losesData } from "../../applyPlan/plan/public.ts";
 import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
 import {
   type ApplyUnit,
@@ -12,10 +13,12 @@ import {
   type NotCheckedReason,
 } from "../../desiredState/deployers/public.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
+import type { Sides } from "../changes/changedInputs.ts";
 import type { UnitUse } from "../changes/unitUse.ts";
-import type { UnitTree } from "../selection/unitTree.ts";
+import { findDeployerOfChange } from "./repeatedChanges.ts";
+import { isUnlistedEntry } from "./unlistedEntries.ts";
 
-export const noKnownDeployer: NotCheckedReason = {
+const noKnownDeployer: NotCheckedReason = {
   cause: "undeployed",
   reason: "no Application or Kustomization reads it",
   nextStep: "If kubectl applies it, give it a manager in .field-ownership.yaml",
@@ -45,30 +48,61 @@ export function hasKnownManager({ deployer }: ApplyUnit, { applier }: PlannedObj
   return deployer === undefined && applier?.decided === true && isDeployerDeclared(applier);
 }
 
+/** `shown-elsewhere`: a deployer's plan has the same change, so this one needs no diff. */
+type Outcome =
+  | { readonly kind: "applied" }
+  | { readonly kind: "undeployed" }
+  | { readonly kind: "shown-elsewhere"; readonly deployer: ApplyUnit };
+
+export async function planUndeployedChanges(plan: Plan, sides: Sides, changes: UnitChanges): Promise<Plan> {
+  const { unit } = plan;
+  const use = changes.uses.get(unit);
+  if (use === "applied") return plan;
+  const objects: PlannedObject[] = [];
+  for (const planned of plan.objects)
+    objects.push(planOutcome(planned, await decideOutcome(unit, planned, sides, changes), unit, use));
+  return { ...plan, objects };
+}
+
+async function decideOutcome(
+  unit: ApplyUnit,
+  planned: PlannedObject,
+  sides: Sides,
+  changes: UnitChanges,
+): Promise<Outcome> {
+  const { action, findings } = planned;
+  const isHarmlessChange = (action === "create" || action === "update") && !findings.some(losesData);
+  if (!isHarmlessChange || hasKnownManager(unit, planned)) return { kind: "applied" };
+  const deployer = await findDeployerOfChange(unit, planned, sides.head, changes);
+  if (deployer !== undefined) return { kind: "shown-elsewhere", deployer };
+  const isUndeployed =
+    action === "create" ? isUndeployedCreation(unit, planned, sides, changes) : isUnlistedEntry(unit, planned, sides);
+  return { kind: isUndeployed ? "undeployed" : "applied" };
+}
+
 /**
- * Marks the new objects of a unit as out of scope if no deployer reads the unit, or if the unit is a new copy of an
- * existing declaration. The report then lists their files, and the objects keep their diffs and findings. An AppProject
- * stays planned, since it is usually applied by hand.
+ * Whether no deployer reads a new object's unit, or that unit is a new copy of an existing declaration. An AppProject
+ * does not count, since it is usually applied by hand.
  */
-export function settleUndeployedCreations(
-  plan: Plan,
-  { catalog }: UnitTree,
+function isUndeployedCreation(
+  unit: ApplyUnit,
+  { object, hook, file }: PlannedObject,
+  { head }: Sides,
   { uses, findFormerUnit }: UnitChanges,
-): Plan {
-  const { unit, objects } = plan;
+): boolean {
   const use = uses.get(unit);
-  if (use !== "undeployed" && !(use === "superseded" && findFormerUnit(unit) === undefined)) return plan;
-  const isUndeployed = (planned: PlannedObject): boolean =>
-    planned.action === "create" &&
-    planned.hook === undefined &&
-    !isProjectKind(planned.object.kind) &&
-    !hasKnownManager(unit, planned) &&
-    (unit.source.kind !== "files" || catalog.findUnitsUsing(planned.file).length === 0);
-  const toOutOfScope = (planned: PlannedObject): PlannedObject => ({
-    ...planned,
-    action: "outOfScope",
-    notChecked: explainDoubt(unit, use),
-    differsFromBase: true,
-  });
-  return { ...plan, objects: objects.map((planned) => (isUndeployed(planned) ? toOutOfScope(planned) : planned)) };
+  const isNewCopy = use === "superseded" && findFormerUnit(unit) === undefined;
+  const isRead = unit.source.kind === "files" && head.catalog.findUnitsUsing(file).length > 0;
+  return (use === "undeployed" || isNewCopy) && !isRead && hook === undefined && !isProjectKind(object.kind);
+}
+
+/** The object keeps its findings, and the report lists its file. */
+function planOutcome(planned: PlannedObject, outcome: Outcome, unit: ApplyUnit, use: UnitUse): PlannedObject {
+  if (outcome.kind === "applied") return planned;
+  const { restartsPods: _, ...rest } = planned;
+  if (outcome.kind === "undeployed")
+    return { ...rest, action: "outOfScope", notChecked: explainDoubt(unit, use), differsFromBase: true };
+  const { states: __, ...withoutDiff } = rest;
+  const reason = `its change is shown for ${outcome.deployer.name}, and neither Flux nor Argo CD builds ${unit.name}`;
+  return { ...withoutDiff, action: "outOfScope", notChecked: { ...noKnownDeployer, reason } };
 }

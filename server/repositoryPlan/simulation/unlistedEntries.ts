@@ -1,32 +1,20 @@
 /**
  * A catalog is a folder without a kustomization, from which the kustomizations of deployers list single files. An entry
- * that none lists is not deployed, so its edit is put out of scope, with its diff. Its deletions still count.
+ * that none lists is not deployed.
  */
 import path from "node:path";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
-import { losesData } from "../../applyPlan/plan/public.ts";
-import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
+import type { PlannedObject } from "../../applyPlan/types/public.ts";
 import { listUnitAndAncestors } from "../../desiredState/catalog/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
-import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
-import { explainDoubt } from "./undeployedChanges.ts";
 
-export function settleUnlistedEntries(plan: Plan, sides: Sides, { uses }: UnitChanges): Plan {
-  const { unit, objects } = plan;
-  const use = uses.get(unit);
-  if (use === "applied" || (unit.deployer === undefined && unit.source.kind !== "files")) return plan;
-  function settle(planned: PlannedObject): PlannedObject {
-    const isPlainEdit = planned.action === "update" && !planned.findings.some(losesData);
-    if (!isPlainEdit || !isUnlistedEntry(sides, unit.deployer ? unit.declaredAt.file : planned.file)) return planned;
-    const { restartsPods: _, ...rest } = planned;
-    return { ...rest, action: "outOfScope", notChecked: explainDoubt(unit, use), differsFromBase: true };
-  }
-  return { ...plan, objects: objects.map(settle) };
-}
-
-function isUnlistedEntry({ head, base, revision }: Sides, file: string): boolean {
+/** Whether an object is in such an entry, or its unit is declared in one. */
+export function isUnlistedEntry(unit: ApplyUnit, planned: PlannedObject, { head, base, revision }: Sides): boolean {
+  if (unit.deployer === undefined && unit.source.kind !== "files") return false;
+  const { file } = unit.deployer ? unit.declaredAt : planned;
   const { files, catalog } = head;
   if (catalog.findUnitsUsing(file).length > 0 || files.getRules(file)?.manager !== undefined) return false;
   if (files.index.existsIn(path.dirname(file))) return false;
