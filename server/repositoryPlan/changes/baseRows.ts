@@ -11,6 +11,7 @@ import {
   type DeletionDoubt,
   type DeletionRow,
   deleteUnless,
+  mayBeDeleted,
   toDeletionRow,
 } from "../../../shared/ownership/model/deletion.ts";
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
@@ -240,10 +241,10 @@ export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: 
       // The plan has every object as not checked, whether or not the cluster has it.
       const rows = await listOwnRows({ ...run, objects: [] }, { isBaseInventory: true, isPredicted: () => false });
       // A release's own row comes last, and stands for its data if its chart is unknown.
-      const rowsById = new Map(
-        rows.filter(({ outcome }) => outcome.kind === "deleted").map((row) => [getObjectId(row.key), row]),
+      const rowsById = new Map(rows.filter(mayBeDeleted).map((row) => [getObjectId(row.key), row]));
+      return [...rowsById.values()].map((row) =>
+        row.outcome.kind === "deleted" ? { ...row, outcome: deleteUnless(otherClusterCondition) } : row,
       );
-      return [...rowsById.values()].map((row) => ({ ...row, outcome: deleteUnless(otherClusterCondition) }));
     },
     listRowsOfRemovedRoot(root) {
       // A root that prunes itself does not wait for its successor to take its objects over.

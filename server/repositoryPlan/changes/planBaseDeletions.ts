@@ -97,10 +97,12 @@ export function createBaseDeletions(sides: Sides, changes: UnitChanges, isSimula
     rows: readonly BaseRow[],
   ): PredictedUnit | undefined {
     const objects = rows.filter(isDeleted).map((row) => planBaseRow(row, location));
-    if (objects.length === 0) return undefined;
+    const unknownDeletions = planUnknownRows(rows, (row) => planBaseRow(row, location));
+    const entries = [...objects, ...unknownDeletions.map(({ planned }) => planned)];
+    if (entries.length === 0) return undefined;
     const unit: ApplyUnit = { id, name, tool, source: { kind: "files", files: [location.file] }, declaredAt: location };
-    const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]), objects);
-    return { ...assemblePlan(unit, []), objects, texts };
+    const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]), entries);
+    return { ...assemblePlan(unit, []), objects, unknownDeletions, texts };
   }
 
   return {

@@ -314,6 +314,39 @@ describe("a unit of another cluster than the one that is read", () => {
     const isReported = /may delete PersistentVolumeClaim shop\/data.*It is in another cluster/.test(stdout);
     expect([code, isReported]).toEqual([expectedCode, expectedCode === 1]);
   });
+
+  function printRemoteChart(isEnabled: boolean, size = "1Gi"): Files {
+    const { spec, ...rest } = application("db", "db", { name: "production", namespace: "shop" });
+    const helm = { valuesObject: { persistence: { enabled: isEnabled, size } } };
+    const source = { repoURL: "https://charts.example.com", chart: "database", targetRevision: "1.2.3", helm };
+    return { "argo/db.yaml": toYaml({ ...rest, spec: { ...(spec as object), source } }) };
+  }
+
+  test.each<[string, Files, Tree, readonly string[]]>([
+    [
+      "names a claim whose file can no longer be read",
+      tree,
+      { "db/claim.yaml": "\0GITCRYPT\0locked" },
+      ["may delete PersistentVolumeClaim shop/data"],
+    ],
+    [
+      "may lose the storage that its values switch off",
+      printRemoteChart(true),
+      printRemoteChart(false),
+      ["may delete the PVCs of release db"],
+    ],
+    ["loses nothing if its volume grows", printRemoteChart(true), printRemoteChart(true, "2Gi"), []],
+  ])("%s", async (_, before, change, losses) => {
+    const { code, stdout } = await cli("check -R -f . --changed-since HEAD -o json", {
+      cwd: createHistory(before, change).root,
+      client: clusterWith({}),
+    });
+    const { findings }: JsonReport = JSON.parse(stdout);
+    expect(findings.flatMap(({ dataLoss, message }) => (dataLoss ? message : []))).toEqual(
+      losses.map((loss) => expect.stringContaining(loss)),
+    );
+    expect(code).toBe(losses.length);
+  });
 });
 
 test("a claim that another cluster gains is lost all the same", async () => {
