@@ -224,6 +224,14 @@ function encodeEntry(entry: ManagedFieldsEntry): Value {
 }
 
 /**
+ * Whether a live value may be a credential, which a patch or its undo would write to a file. A Secret's values are
+ * masked, so its patches never hold one.
+ */
+export function isUnrecordable(snapshot: Snapshot, path: FieldPath): boolean {
+  return snapshot.object.kind !== "Secret" && isLiveValueMarked(snapshot, path);
+}
+
+/**
  * Builds the patch that removes live values. Undefined if one is not found. The patch tests each value first, except in
  * a Secret, whose values must not appear in a command: there it tests `resourceVersion`. A list item is tested by its
  * merge key alone, since the rest may be a password in an environment variable.
@@ -239,8 +247,7 @@ export function buildRemovalPatch(
     return keys === undefined ? [] : { path, keys, value: valueAtKeyPath(live.object, keys) };
   });
   if (fields.length === 0 || fields.length < paths.length) return undefined;
-  // The patch and its undo hold the removed values, and are written to files. A Secret's values are masked.
-  const markedPaths = object.kind === "Secret" ? [] : paths.filter((path) => isLiveValueMarked(snapshot, path));
+  const markedPaths = paths.filter((path) => isUnrecordable(snapshot, path));
   if (markedPaths.some((path) => path.at(-1)?.kind !== "key" || mayComeFromSecretInput(snapshot, path)))
     return undefined;
   const tests =

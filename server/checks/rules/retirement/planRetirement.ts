@@ -54,7 +54,6 @@ import {
   isWholeObjectKnown,
   type Leftover,
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import { isLiveValueMarked } from "../../../../shared/ownership/prediction/valueMarks.ts";
 import { listRefusedFields } from "../../../../shared/ownership/refusals/outcome.ts";
 import {
   type KubectlObjectTarget,
@@ -66,7 +65,13 @@ import { describeForceDamage } from "../advice/force.ts";
 import { isSecretData } from "../advice/secrets.ts";
 import { simulatePatch } from "../commands/simulateCommand.ts";
 import type { Consequence } from "../consequences/consequences.ts";
-import { buildEntryPatch, buildRemovalPatch, type EntryChange, type ReversiblePatch } from "./patches.ts";
+import {
+  buildEntryPatch,
+  buildRemovalPatch,
+  type EntryChange,
+  isUnrecordable,
+  type ReversiblePatch,
+} from "./patches.ts";
 import { certificateHarm, describeRemovalHarm } from "./protectedFields.ts";
 import { predictStepEffects, type StepEffects } from "./stepEffects.ts";
 
@@ -380,10 +385,8 @@ function findUnrecordableLeftovers(
   entries: readonly ManagedFieldsEntry[],
   withheld: readonly WithheldField[],
 ): readonly WithheldField[] {
-  // A Secret's patch holds masks in place of its values.
-  if (snapshot.object.kind === "Secret") return [];
   return listLeftoversOf(snapshot, entries)
-    .filter(({ path }) => isLiveValueMarked(snapshot, path) && !withheld.some((kept) => pathsOverlap(kept.path, path)))
+    .filter(({ path }) => isUnrecordable(snapshot, path) && !withheld.some((kept) => pathsOverlap(kept.path, path)))
     .map(({ path }) => ({ path, harm: "write a possible credential into the undo file" }));
 }
 
