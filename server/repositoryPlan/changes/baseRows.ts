@@ -171,12 +171,15 @@ export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: 
 
   /** Gives a row to what goes with the deployer objects that the run deletes, where no inventory has listed it. */
   async function listCascadeRows(run: Plan): Promise<readonly BaseRow[]> {
+    const isBaseInventory =
+      isSimulated || run.gaps.some(({ isAboutDeletions, cause }) => isAboutDeletions && cause === "unknown-input");
     const rows: BaseRow[] = [];
     for (const { object, file, range } of run.objects.filter(isCascadingDeletion)) {
       const children = (await listFormerChildren(run.unit)).filter((child) => isDeletedWith(child, object));
       for (const row of (await follow(children)).rows) {
         const { unit, isRemote } = row.deployedBy;
-        const isLost = isSimulated && deletionLosesData(row) && (row.isLeftOut || !(await isTakenOver(row.key, unit)));
+        const isLost =
+          isBaseInventory && deletionLosesData(row) && (row.isLeftOut || !(await isTakenOver(row.key, unit)));
         if (!isRemote && !isLost) continue;
         const condition = isRemote ? otherClusterCondition : "It is known only from the files of the base branch";
         rows.push({ ...row, outcome: deleteUnless(condition), location: { file, range } });
@@ -224,7 +227,6 @@ export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: 
     listFormerChildren,
     async listRows(run, runs) {
       const selection = head.selections.get(run.unit.id);
-      if (selection?.isWhole === false) return [];
       const isPredicted = createPredictedTest(run, runs);
       const isBaseInventory = isSimulated || run.gaps.some(({ cause }) => !readGapCauses.includes(cause));
       const ownRows = selection && [

@@ -17,6 +17,7 @@ import {
   toYaml,
 } from "../../support/environments.ts";
 import { checkFleet, type Edits } from "../../support/fleet.ts";
+import { folderWith } from "../../support/folder.ts";
 import { createHistory, type Tree } from "../../support/reviewedHistory.ts";
 
 function listLosses(stdout: string): readonly unknown[] {
@@ -98,5 +99,37 @@ describe("the PVC of a HelmRelease whose chart cannot be rendered", () => {
       "live.yaml": [/ {4}inventory:\n {6}entries:\n {6}- id: shop_data__.*?(?= {4}lastAttemptedConfigDigest)/s, ""],
     });
     expect(listLosses(JSON.stringify(report))).toEqual(["data"]);
+  });
+});
+
+describe("a PVC below a removed Kustomization that the saved objects lack", () => {
+  const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: "shop" } };
+  const [root, apps, database] = ["root", "apps", "db"].map((name) => fluxKustomization(name, `./${name}`));
+  const tree = {
+    "cluster/root.yaml": toYaml(root),
+    "root/settings.yaml": toYaml(settings),
+    "root/apps.yaml": toYaml(apps),
+    "apps/db.yaml": toYaml(database),
+    "db/claim.yaml": toYaml(claim("fast")),
+  };
+  const listing = (name: string) => ({
+    status: {
+      inventory: { entries: [{ id: `flux-system_${name}_kustomize.toolkit.fluxcd.io_Kustomization`, v: "v1" }] },
+    },
+  });
+  const savedRoot = [{ ...root, ...listing("apps") }, appliedByFlux(settings, "root")];
+  const savedApps = { ...appliedByFlux(apps, "root"), ...listing("db") };
+
+  describe.each(["-R -f .", "-R -f root", "-f root/settings.yaml"])("%s", (flags) => {
+    test.each([
+      ["the removed one", savedRoot],
+      ["its child", [...savedRoot, savedApps]],
+    ])("is named from the base if they lack %s", async (_, objects) => {
+      const live = folderWith().write("live.yaml", toYaml(...objects));
+      const { code, stdout } = await cli(`check ${flags} --changed-since HEAD --live ${live} -o json`, {
+        cwd: createHistory(tree, { "root/apps.yaml": undefined }).root,
+      });
+      expect([code, listLosses(stdout)]).toEqual([1, ["data"]]);
+    });
   });
 });
