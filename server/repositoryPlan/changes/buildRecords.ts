@@ -106,6 +106,11 @@ export function isManifest({ files, inputTexts }: UnitTree, file: string): boole
 }
 
 /** Whether a file holds objects or patches that can be read without a build, whatever uses it. */
-export function hasWrittenObjects({ files, inputTexts }: UnitTree, file: string): boolean {
-  return ["manifest", "overlayInput"].includes(files.getRole(file).kind) && couldBeManifest(inputTexts.get(file) ?? "");
+export function hasWrittenObjects(tree: UnitTree, file: string): boolean {
+  return mayHaveWrittenObjects(tree, file) && couldBeManifest(tree.inputTexts.get(file) ?? "");
+}
+
+/** Like `hasWrittenObjects`, for a file that has not been read. */
+export function mayHaveWrittenObjects({ files }: UnitTree, file: string): boolean {
+  return ["manifest", "overlayInput"].includes(files.getRole(file).kind);
 }

@@ -18,9 +18,15 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { isDocumentTooLarge } from "../../../shared/manifest/parseDocument.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
-import { isWithin, listFolderAndAncestors, readTextWithin } from "../../io/files/public.ts";
+import {
+  isWithin,
+  listFolder,
+  listFolderAndAncestors,
+  manifestExtensions,
+  readTextWithin,
+} from "../../io/files/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
-import { hasWrittenObjects } from "./buildRecords.ts";
+import { mayHaveWrittenObjects } from "./buildRecords.ts";
 import { type ObjectVersion, readWrittenObjects, toVersion } from "./objectVersions.ts";
 
 export interface WrittenObject extends ObjectVersion {
@@ -36,6 +42,7 @@ export interface WrittenObject extends ObjectVersion {
 
 /** Limits the work, since kustomizations can include the same folders many times over. */
 const maxReads = 5_000;
+const maxFolders = 5_000;
 const maxObjects = 20_000;
 
 /**
@@ -57,6 +64,21 @@ export async function listWrittenObjects(
     if (tree.inputTexts.has(file)) return tree.inputTexts.get(file);
     const read = await readTextWithin(file, root);
     return read.kind === "text" ? read.text : undefined;
+  }
+
+  /** Lists a folder's YAML and JSON files, unsaved ones included, whether or not the command names them. */
+  async function listFiles(folder: string, isRecursive: boolean): Promise<readonly string[]> {
+    const isListed = (file: string): boolean => (isRecursive ? isWithin(file, folder) : path.dirname(file) === folder);
+    const files = new Set([...tree.inputTexts.keys()].filter(isListed));
+    const folders = root !== undefined && isWithin(folder, root) ? [folder] : [];
+    for (const parent of folders)
+      for (const entry of await listFolder(parent).catch(() => [])) {
+        const file = path.join(parent, entry.name);
+        if (!entry.isDirectory() && manifestExtensions.includes(path.extname(file))) files.add(file);
+        if (entry.isDirectory() && isRecursive && entry.name !== ".git" && folders.length < maxFolders)
+          folders.push(file);
+      }
+    return [...files].sort();
   }
 
   function readObjects(text: string, file: string): readonly WrittenObject[] {
@@ -121,10 +143,7 @@ export async function listWrittenObjects(
    * Reads a folder without a kustomization. In the `nested` mode, as in Flux, a subfolder's kustomization is followed.
    */
   async function scanFolder(folder: string, readMode: string): Promise<readonly WrittenObject[]> {
-    const isRecursive = readMode === "tree" || readMode === "nested";
-    const files = [...tree.inputTexts.keys()].filter((file) =>
-      isRecursive ? isWithin(file, folder) : path.dirname(file) === folder,
-    );
+    const files = await listFiles(folder, readMode === "tree" || readMode === "nested");
     const builtFolders = new Set(
       readMode === "nested"
         ? files.flatMap((file) => (kustomizationNames.includes(path.basename(file)) ? path.dirname(file) : []))
@@ -135,7 +154,7 @@ export async function listWrittenObjects(
         const builtFolder = listFolderAndAncestors(path.dirname(file)).findLast((ancestor) =>
           builtFolders.has(ancestor),
         );
-        return builtFolder ?? (isUnbuilt && hasWrittenObjects(tree, file) ? file : []);
+        return builtFolder ?? (isUnbuilt && mayHaveWrittenObjects(tree, file) ? file : []);
       }),
     );
     return readLayer(
@@ -146,13 +165,12 @@ export async function listWrittenObjects(
     );
   }
 
-  function readTemplates(chart: string): readonly WrittenObject[] {
-    const folder = path.join(chart, "templates");
-    return [...tree.inputTexts].flatMap(([file, text]) =>
-      isWithin(file, folder)
-        ? readObjects(withoutActions(text), file).map((object) => ({ ...object, isTemplate: true as const }))
-        : [],
-    );
+  async function readTemplates(chart: string): Promise<readonly WrittenObject[]> {
+    const objects: WrittenObject[] = [];
+    for (const file of await listFiles(path.join(chart, "templates"), true))
+      for (const object of readObjects(withoutActions((await readText(file)) ?? ""), file))
+        objects.push({ ...object, isTemplate: true });
+    return objects;
   }
 
   const { source, declaration, deployer } = unit;
@@ -162,7 +180,7 @@ export async function listWrittenObjects(
   for (const { folder, readMode } of declaration?.sources ?? ownSources) {
     if (folder === undefined) continue;
     if (readMode === "chart") {
-      if (isUnbuilt) objects.push(readTemplates(folder));
+      if (isUnbuilt) objects.push(await readTemplates(folder));
       continue;
     }
     const kustomization = await readKustomization(folder);

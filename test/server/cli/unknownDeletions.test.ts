@@ -104,12 +104,13 @@ describe("the PVC of a HelmRelease whose chart cannot be rendered", () => {
 
 describe("a PVC below a removed Kustomization that the saved objects lack", () => {
   const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: "shop" } };
-  const [root, apps, database] = ["root", "apps", "db"].map((name) => fluxKustomization(name, `./${name}`));
+  const root = fluxKustomization("root", "./root");
+  const apps = fluxKustomization("apps", "./apps");
   const tree = {
     "cluster/root.yaml": toYaml(root),
     "root/settings.yaml": toYaml(settings),
     "root/apps.yaml": toYaml(apps),
-    "apps/db.yaml": toYaml(database),
+    "apps/db.yaml": toYaml(fluxKustomization("db", "./db")),
     "db/claim.yaml": toYaml(claim("fast")),
   };
   const listing = (name: string) => ({

@@ -23,11 +23,14 @@ import { createHistory, openEditor, type Tree } from "../../../support/reviewedH
 type Files = Readonly<Record<string, string>>;
 
 /** Lists the objects whose loss is reported, and holds the exit code to that. */
-async function listLosses(tree: Files, change: Tree): Promise<readonly string[]> {
-  const { code, stdout } = await cli("check -R -f . --base HEAD --changed-since HEAD --fail-on data-loss -o json", {
-    cwd: createHistory(tree, change).root,
-    variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) },
-  });
+async function listLosses(tree: Files, change: Tree, folder = "."): Promise<readonly string[]> {
+  const { code, stdout } = await cli(
+    `check -R -f ${folder} --base HEAD --changed-since HEAD --fail-on data-loss -o json`,
+    {
+      cwd: createHistory(tree, change).root,
+      variables: { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) },
+    },
+  );
   const { findings }: JsonReport = JSON.parse(stdout);
   const losses = findings
     .filter(({ dataLoss }) => dataLoss)
@@ -169,6 +172,7 @@ describe("a removed Flux Kustomization", () => {
     ["not at all", { components: [remoteBase] }],
   ])("takes its claim along, if its parent is built %s", async (_, fields) => {
     expect(await listLosses(below(fields), unlist(fields))).toEqual(["shop/data"]);
+    expect(await listLosses(below(fields), unlist(fields), "apps")).toEqual(["shop/data"]);
   });
 
   test("stays if its parent does not prune", async () => {
