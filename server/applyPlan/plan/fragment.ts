@@ -12,7 +12,7 @@ export interface PlanFragment
   extends Partial<
       Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes" | "chart">
     >,
-    Pick<PredictedUnit, "afterFailure" | "successConditions" | "unknownDeletions"> {
+    Pick<PredictedUnit, "afterFailure" | "successConditions" | "unknownDeletions" | "deletionGapCauses"> {
   /** The texts that the fragment's locations refer to, by file. */
   readonly texts?: ReadonlyMap<string, string>;
 }
@@ -38,6 +38,7 @@ export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]
     rewrites: fragments.flatMap(({ rewrites = [] }) => rewrites),
     findings: fragments.flatMap(({ findings = [] }) => findings),
     unknownDeletions: fragments.flatMap(({ unknownDeletions = [] }) => unknownDeletions),
+    deletionGapCauses: fragments.flatMap(({ deletionGapCauses = [] }) => deletionGapCauses),
     outOfScope: [],
     gaps: fragments.flatMap(({ gaps = [] }) => gaps),
     leftOut: fragments.flatMap(({ leftOut = [] }) => leftOut),

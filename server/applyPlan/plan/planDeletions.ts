@@ -62,7 +62,7 @@ export function planRemovedObjects(
   removals: Removals,
   texts: ReadonlyMap<string, string>,
   options: PlanOptions,
-): Pick<PlanFragment, "objects" | "unknownDeletions"> {
+): Pick<PlanFragment, "objects" | "unknownDeletions" | "deletionGapCauses"> {
   // The status bar item names lost data, so keep data loss findings even with `objectFindings: false`.
   const reported = new Set(
     removals.objects.filter((removal) => options.objectFindings !== false || deletionLosesData(removal)),
@@ -90,5 +90,6 @@ export function planRemovedObjects(
   return {
     objects: [...removals.objects.toSorted(compareByDataLoss), ...removals.expected].map(planRemoval),
     unknownDeletions: planUnknownRows(removals.unknown, planRemoval),
+    deletionGapCauses: removals.gaps.map(({ cause }) => cause),
   };
 }

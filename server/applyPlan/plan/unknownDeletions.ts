@@ -12,7 +12,7 @@ import { willUnitFail } from "./summary.ts";
 const claimKind = "PersistentVolumeClaim";
 
 export function reportUnknownDeletions(predicted: PredictedUnit): PredictedUnit {
-  const { unknownDeletions = [], hasAllObjectsOfBase, ...run } = predicted;
+  const { unknownDeletions = [], hasAllObjectsOfBase, deletionGapCauses: _, ...run } = predicted;
   const hiddenClaims = run.gaps.find(({ hidesClaims }) => hidesClaims);
   if (unknownDeletions.length === 0 && hiddenClaims === undefined) return run;
   if (willUnitFail(run) || run.decision?.cause === "suspended") return run;

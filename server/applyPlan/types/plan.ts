@@ -4,6 +4,7 @@
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { Masking } from "../../../shared/masking/hiddenValues.ts";
@@ -135,6 +136,8 @@ export interface PredictedUnit extends Plan {
   readonly isSetAside?: true;
   /** The objects with data that may be deleted. `toPlan` adds them to `objects` if the apply changes something. */
   readonly unknownDeletions?: readonly UnknownDeletion[];
+  /** Why deletions are not known. The plan leaves out their gaps if it already says that no object was checked. */
+  readonly deletionGapCauses?: readonly GapCause[];
   /** Whether the base revision was rendered in full, and has no object that the unit now lacks. */
   readonly hasAllObjectsOfBase?: boolean;
   /** Set if the unit could not be rendered at all: the unit, with its deployer object as its parent builds it. */

@@ -18,7 +18,7 @@ import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { unrenderedPartCondition } from "../../applyPlan/analysis/public.ts";
 import { getStoredKey, listFindings } from "../../applyPlan/plan/public.ts";
-import type { Plan, PlannedObject } from "../../applyPlan/types/public.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { deletionLosesData, findAbandonedClaims } from "../../checks/rules/public.ts";
 import {
   type ApplyUnit,
@@ -58,7 +58,7 @@ export interface BaseRow extends DeletionRow {
 
 export interface BaseRows {
   /** `runs` are the predictions of all units in the same commit. */
-  listRows(run: Plan, runs: readonly Plan[]): Promise<readonly BaseRow[]>;
+  listRows(run: PredictedUnit, runs: readonly Plan[]): Promise<readonly BaseRow[]>;
   /** The losses of a unit that deploys to another cluster, for which only the base can stand in. */
   listRowsOfOtherCluster(run: Plan): Promise<readonly BaseRow[]>;
   /** The losses of a unit whose deployer object is removed, and was applied by hand. */
@@ -170,9 +170,8 @@ export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: 
   }
 
   /** Gives a row to what goes with the deployer objects that the run deletes, where no inventory has listed it. */
-  async function listCascadeRows(run: Plan): Promise<readonly BaseRow[]> {
-    const isBaseInventory =
-      isSimulated || run.gaps.some(({ isAboutDeletions, cause }) => isAboutDeletions && cause === "unknown-input");
+  async function listCascadeRows(run: PredictedUnit): Promise<readonly BaseRow[]> {
+    const isBaseInventory = isSimulated || run.deletionGapCauses?.includes("unknown-input") === true;
     const rows: BaseRow[] = [];
     for (const { object, file, range } of run.objects.filter(isCascadingDeletion)) {
       const children = (await listFormerChildren(run.unit)).filter((child) => isDeletedWith(child, object));
@@ -228,7 +227,8 @@ export function createBaseRows(sides: Sides, changes: UnitChanges, isSimulated: 
     async listRows(run, runs) {
       const selection = head.selections.get(run.unit.id);
       const isPredicted = createPredictedTest(run, runs);
-      const isBaseInventory = isSimulated || run.gaps.some(({ cause }) => !readGapCauses.includes(cause));
+      const gapCauses = [...run.gaps.map(({ cause }) => cause), ...(run.deletionGapCauses ?? [])];
+      const isBaseInventory = isSimulated || gapCauses.some((cause) => !readGapCauses.includes(cause));
       const ownRows = selection && [
         ...(await listUntrackedRows(run, isPredicted)),
         ...(await listOwnRows(run, { isBaseInventory, isPredicted })),

@@ -9,6 +9,7 @@ import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
 import {
+  application,
   appliedByFlux,
   claim,
   clusterWith,
@@ -18,6 +19,7 @@ import {
 } from "../../support/environments.ts";
 import { checkFleet, type Edits } from "../../support/fleet.ts";
 import { folderWith } from "../../support/folder.ts";
+import { configMap, printObjects } from "../../support/linkedObjects.ts";
 import { createHistory, type Tree } from "../../support/reviewedHistory.ts";
 
 function listLosses(stdout: string): readonly unknown[] {
@@ -133,4 +135,17 @@ describe("a PVC below a removed Kustomization that the saved objects lack", () =
       expect([code, listLosses(stdout)]).toEqual([1, ["data"]]);
     });
   });
+});
+
+test("a deleted PVC is named from the base if no object of its Application is among the saved ones", async () => {
+  const tree = {
+    "argo/db.yaml": toYaml(application("db", "db")),
+    "db/claim.yaml": toYaml(claim("fast")),
+    "db/settings.yaml": printObjects(configMap("settings")),
+  };
+  const live = folderWith().write("live.yaml", printObjects(configMap("other")));
+  const { code, stdout } = await cli(`check -R -f . --changed-since HEAD --live ${live} -o json`, {
+    cwd: createHistory(tree, { "db/claim.yaml": undefined }).root,
+  });
+  expect([code, listLosses(stdout)]).toEqual([1, ["data"]]);
 });
