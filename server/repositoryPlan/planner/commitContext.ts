@@ -1,11 +1,12 @@
 /** Implements `CommitContext`: the reads of the cluster and the repository that `runCommit` needs. */
-import { valueAt } from "../../../shared/fieldpath/value.ts";
+import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import type { PlanningSession } from "../../applyPlan/types/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { CommitContext } from "../ordering/model.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
-import { findLiveController } from "./liveController.ts";
+import { fetchLiveController, findLiveController } from "./liveController.ts";
 import type { Planner } from "./planSelection.ts";
 import { createUnitHistories } from "./unitHistories.ts";
 
@@ -14,12 +15,22 @@ import { createUnitHistories } from "./unitHistories.ts";
  * listed only once. `getPlanner` returns a planner with one unit's view of the cluster.
  */
 export function createCommitContext(
-  { files, getRuleConfig }: Planner,
+  planner: Planner,
   getSession: () => PlanningSession,
   getPlanner: (selection: UnitSelection) => Planner,
   baseCommit: string | undefined,
 ): CommitContext {
-  const getHistory = createUnitHistories(files, getSession);
+  const { files, getRuleConfig } = planner;
+  /** With `--base`, only the unit's own view has its deployer object: the shared session has no cluster. */
+  async function fetchController(unit: ApplyUnit): Promise<Value | undefined> {
+    const { deployer, declaredAt } = unit;
+    if (deployer === undefined) return undefined;
+    const unitPlanner = getPlanner({ unit, inputs: [], isWhole: true });
+    return unitPlanner === planner
+      ? findLiveController(getSession(), deployer, declaredAt.file)
+      : fetchLiveController(unitPlanner.openSession(undefined), deployer, declaredAt.file);
+  }
+  const getHistory = createUnitHistories(files, fetchController);
   return {
     getSettings: getRuleConfig,
     getHistory,

@@ -1,19 +1,20 @@
 /** Reads a unit's live deployer object and Git history for its deployer. Each LIST and Git command runs only once. */
 import path from "node:path";
+import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import type { Plan, PlanningSession } from "../../applyPlan/types/public.ts";
-import type { UnitHistory } from "../../desiredState/deployers/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
+import type { ApplyUnit, UnitHistory } from "../../desiredState/deployers/public.ts";
 import { isWithin, listChangedNames, toSlashes, type WorkspaceFiles } from "../../io/files/public.ts";
 import { listRefs, type Refs } from "../../io/remoteSources/public.ts";
-import { findLiveController } from "./liveController.ts";
 
 export function createUnitHistories(
   files: WorkspaceFiles,
-  getSession: () => PlanningSession,
+  fetchController: (unit: ApplyUnit) => Promise<Value | undefined>,
 ): (plan: Plan) => Promise<UnitHistory> {
   const changesByCommit = new Map<string, Promise<readonly string[] | undefined>>();
   const refsByRoot = new Map<string, Promise<Refs>>();
-  return async ({ unit: { deployer, declaredAt }, texts }) => {
+  return async ({ unit, texts }) => {
+    const { declaredAt } = unit;
     const { top } = await files.index.getRepository(declaredAt.file);
     const { repositoryRoots: roots, trusted } = files.getWorkspaceScope();
     const request = { roots, env: process.env };
@@ -21,7 +22,7 @@ export function createUnitHistories(
       inputFiles: texts.files.flatMap((file) =>
         file !== declaredAt.file && isWithin(file, top) ? toSlashes(path.relative(top, file)) : [],
       ),
-      fetchLiveController: async () => deployer && findLiveController(getSession(), deployer, declaredAt.file),
+      fetchLiveController: () => fetchController(unit),
       listChangedFiles: async (commit) =>
         trusted
           ? getOrCompute(changesByCommit, `${top}\n${commit}`, () => listChangedNames(top, commit, request))
