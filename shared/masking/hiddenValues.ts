@@ -55,6 +55,11 @@ export interface MaskingOptions {
   readonly showsHidden?: true | undefined;
 }
 
+export interface LiveMaskingOptions extends MaskingOptions {
+  /** The values of the Secrets beside the objects. */
+  readonly secrets: Secrets;
+}
+
 interface HiderOptions extends MaskingOptions {
   /** These are no secret although a Secret has them too, such as the name of a Service. */
   readonly publicTexts?: ReadonlySet<string>;
@@ -152,15 +157,23 @@ export function decideMasking(
   };
 }
 
-/** The decision for objects of the cluster that are shown without any file. `stored` are their releases' secrets. */
+/**
+ * The decision for objects of the cluster that are shown without any file. `stored` are the secrets of their releases
+ * and namespaces.
+ */
 export function decideLiveMasking(
   objects: readonly (Value | undefined)[],
   digest: KeyedHashFunction,
   { stored = [], ...options }: Omit<HiderOptions, "publicTexts"> & { readonly stored?: Secrets } = {},
 ): ValueHider {
-  const publicTexts = new Set(objects.flatMap((object) => stringAt(object, "metadata", "name") ?? []));
+  const publicTexts = new Set(objects.flatMap(listLiveNames));
   const secrets = objects.flatMap((object) => collectSecrets(object));
   return createHider([...secrets, ...stored], digest, { ...options, publicTexts });
+}
+
+/** The name and the namespace of a live object are public, even if a Secret has them too. */
+export function listLiveNames(object: Value | undefined): readonly string[] {
+  return ["name", "namespace"].flatMap((key) => stringAt(object, "metadata", key) ?? []);
 }
 
 function createHider(secrets: Secrets, digest: KeyedHashFunction, options: HiderOptions): ValueHider {

@@ -71,6 +71,20 @@ test("a manager that only lost the field is no party to a later fight", async ()
   expect(listLines().at(-1)).toContain('fight: "two" (Update) and "one" (Update) keep overwriting');
 });
 
+test("hides the value of a Secret that was made after the watch began", async () => {
+  const { apply, patch } = createWriter("rotated");
+  await apply("ci", { conn: "none" });
+  const { output, until } = startBlame("configmap/rotated");
+  await until("stderr", "Watching ConfigMap default/rotated");
+  await cluster.must({
+    ...{ method: "POST", path: "/api/v1/namespaces/default/secrets", manager: "rotator" },
+    body: { apiVersion: "v1", kind: "Secret", metadata: { name: "rotated" }, stringData: { word: "correcthorse" } },
+  });
+  await patch("rotator", { conn: "correcthorse" });
+  await until("stdout", "(hidden, 12 bytes");
+  expect(output.stdout).not.toContain("correcthorse");
+});
+
 test("names who takes a field from whom, and says unknown where the entries cannot tell", async () => {
   const { apply, patch, remove } = createWriter("watched");
   await apply("ci", { level: "info" });

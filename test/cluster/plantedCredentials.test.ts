@@ -51,6 +51,8 @@ function listWrittenLeaks(root: string): readonly string[] {
 function listArgumentsByCommand({ inputs, namespace }: PlantedDeployment): Readonly<Record<string, readonly string[]>> {
   const unit = `${inputs} -n ${namespace}`;
   const objects = `secret/db configmap/config deployment/web -n ${namespace}`;
+  // The ConfigMap repeats the Secret's value under a harmless name, and does not refer to the Secret.
+  const withoutSecret = `configmap/config -n ${namespace}`;
   const choices = ["take-theirs", "merge", "keep-mine"];
   return {
     check: [unit, `${unit} --verbose --verify`],
@@ -61,14 +63,17 @@ function listArgumentsByCommand({ inputs, namespace }: PlantedDeployment): Reado
       ...choices.map((intent) => `${unit} --choose-all kubectl-edit=${intent} --write`),
     ],
     fix: [`${unit} --keep-live --write`, `${unit} --unowned --write`, `${unit} --write`],
-    blame: [objects],
+    blame: [objects, withoutSecret, `${withoutSecret} --read-release=false`, `configmaps -n ${namespace}`],
     audit: [`secrets,configmaps,deployments -n ${namespace}`],
     explain: [unit],
     migrate: [unit.replace(" --server-side=false", ""), `${unit.replace("=false", "")} --retire kubectl-edit`],
     "explain-write": [
       `deployment/web -n ${namespace} -p {"metadata":{"labels":{"token":"${plantByName(marks.files, 1)}"}}}`,
+      `${withoutSecret} -p {"data":{"note":"new"}}`,
     ],
-    extract: ["kubectl-edit", "ci", "helm"].map((manager) => `${objects} --field-manager ${manager}`),
+    extract: ["kubectl-edit", "ci", "helm"].flatMap((manager) =>
+      [objects, withoutSecret].map((names) => `${names} --field-manager ${manager}`),
+    ),
     save: [unit, `${unit} --to saved.json`],
     completion: ["bash"],
     // Its requests are searched below.
@@ -221,7 +226,10 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
       "fieldOwnership/preview": [{ uri }, ...targets],
       "fieldOwnership/managerTree": targets,
       "fieldOwnership/plannedLiveObject": targets,
-      "fieldOwnership/namedObject": [{ uri: "object:web", type: "deploy", name: "web", namespace }],
+      "fieldOwnership/namedObject": [
+        { uri: "object:web", type: "deploy", name: "web", namespace },
+        { uri: "object:config", type: "cm", name: "config", namespace },
+      ],
       "fieldOwnership/explainError": [{ text: applyError, uris: [uri] }],
       "fieldOwnership/applyFix": atObjects.map((at) => ({ ...at, title: "No such fix" })),
       "fieldOwnership/helmReleases": [{ uri }],

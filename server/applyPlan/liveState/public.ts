@@ -9,4 +9,5 @@ export {
 export { isLiveDumpWithoutFindings, usesEmbeddedManagedFields } from "./dumps.ts";
 export { createSessionEnvironment } from "./environment.ts";
 export { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer, toSavedAnswer } from "./liveAnswers.ts";
+export { collectSecretData, getNamespace, readNamespaceSecrets, type SecretsResult } from "./namespaceSecrets.ts";
 export { findHelmReleaseOfObject, getReleaseId } from "./releases.ts";

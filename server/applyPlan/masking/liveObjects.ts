@@ -6,7 +6,7 @@ import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import {
   collectSecrets,
   decideLiveMasking,
-  type MaskingOptions,
+  type LiveMaskingOptions,
   markAsStored,
   maskFormerTemplate,
   type ValueHider,
@@ -22,7 +22,7 @@ const templatePath = fieldPath("spec", "template");
 /** `unit` is the decision of the objects' release or overlay, if that is known. */
 export function createLiveObjectHider(
   objects: readonly LiveObjectWithSchema[],
-  { showsHidden }: MaskingOptions,
+  { showsHidden, secrets }: LiveMaskingOptions,
   unit?: Masking,
 ): ValueHider {
   const versions = objects.flatMap(({ live, rollouts = [], units = [] }) => [
@@ -33,12 +33,16 @@ export function createLiveObjectHider(
   const stored = objects
     .flatMap(({ units = [] }) => units)
     .flatMap(({ released, storedSecrets = [] }) => markAsStored([...collectSecrets(released), ...storedSecrets]));
-  return decideLiveMasking(versions, hashWithProcessKey, { showsHidden, stored, alsoHidden: unit?.live.search });
+  return decideLiveMasking(versions, hashWithProcessKey, {
+    showsHidden,
+    stored: [...stored, ...secrets],
+    alsoHidden: unit?.live.search,
+  });
 }
 
 export function hideLiveObjects(
   objects: readonly LiveObjectWithSchema[],
-  options: MaskingOptions,
+  options: LiveMaskingOptions,
 ): readonly Hidden<LiveObjectWithSchema>[] {
   const hider = createLiveObjectHider(objects, options);
   return objects.map((object) => hideLiveObject(hider, object));

@@ -20,6 +20,7 @@ import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
 import { readDeployingUnits } from "./deployerRecords.ts";
 import { buildLiveObjectResponse } from "./liveObjectText.ts";
+import { readSecretsOfNamedObject } from "./secretsByName.ts";
 
 /**
  * After this time an editor command reports a slow cluster instead of appearing to hang. The read continues in the
@@ -51,11 +52,16 @@ export async function buildLiveObjectDocument(
     fieldPathAtOffset(object, offset, sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind).type)?.path;
   const toLiveObjectResponse = async (describedObject: LiveObjectWithSchema): Promise<LiveObjectResponse> => {
     const deadline = createDeadline(maxLiveReadWaitMs);
-    const units = await readDeployingUnits(context, file.target, describedObject, () => deadline);
+    const [units, beside] = await Promise.all([
+      readDeployingUnits(context, file.target, describedObject, () => deadline),
+      readSecretsOfNamedObject(context, file, describedObject.live),
+    ]);
+    if ("problem" in beside) return beside;
     return buildLiveObjectResponse(
       { ...describedObject, units },
       { id, path: path ?? [], manager },
       decideUnitMasking(analysis.getSecrets(file)),
+      beside.secrets,
     );
   };
 

@@ -4,7 +4,7 @@
  */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import type { Masking } from "../../../shared/masking/hiddenValues.ts";
+import type { Masking, Secrets } from "../../../shared/masking/hiddenValues.ts";
 import type { LiveObjectResponse } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import {
@@ -24,11 +24,12 @@ export function buildLiveObjectResponse(
   liveObject: LiveObjectWithSchema,
   { id, path, manager }: { readonly id: string; readonly path: FieldPath; readonly manager: string | undefined },
   unit: Masking | undefined,
+  secrets: Secrets = [],
 ): LiveObjectResponse {
   const title = toSanitizedLine(`${liveObject.object.kind} ${liveObject.object.name}`);
   const managerNames = listExtractableManagers(liveObject);
   const { live, names, units = listDeployingUnits(live.live, { names, now: live.readAt }) } = liveObject;
-  const hider = createLiveObjectHider([liveObject], {}, unit);
+  const hider = createLiveObjectHider([liveObject], { secrets }, unit);
   const fullName = managerNames.find((name) => toSanitizedLine(name) === manager) ?? manager;
   const printedDocument =
     fullName === undefined

@@ -9,11 +9,13 @@ import { createDeadline } from "../../io/async/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { decideSnapshotMasking } from "../masking/openFiles.ts";
 import { hideWrite } from "../masking/predictions.ts";
+import { joinSecrets, noSecrets } from "../masking/unitSecrets.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
 import type { ExplainedWrite, UserWriteRequest } from "../types/session.ts";
 import type { QueryContext } from "./context.ts";
 import { readDeployingUnits } from "./deployerRecords.ts";
 import { maxLiveReadWaitMs, waitForSnapshot } from "./liveDocuments.ts";
+import { readSecretsOfNamedObject } from "./secretsByName.ts";
 
 /** Parses a request body or returns the error. Secret values are not yet masked in the result. */
 export function parseRequestBody(text: string): { readonly body: Value } | { readonly problem: string } {
@@ -43,7 +45,9 @@ export async function explainUserWriteRequest(
     "live" in live ? await readDeployingUnits(context, object.file.target, { live, names }, () => deadline) : [];
   const explanation = explainWrite(snapshot, { ...write, body }, units);
   if (!context.analysis.hidesValues) return { snapshot, explanation };
-  const secrets = context.analysis.getSecrets(object.file);
+  const beside = await readSecretsOfNamedObject(context, object.file, live);
+  if ("problem" in beside) return beside;
+  const secrets = joinSecrets([context.analysis.getSecrets(object.file), { ...noSecrets, live: beside.secrets }]);
   const masking = decideSnapshotMasking(snapshot, secrets);
   const shownLive =
     "live" in live ? { ...live, live: { ...live.live, object: masking.live.mask(live.live.object, []) } } : live;

@@ -1,10 +1,11 @@
 /** Collects the secrets of an object: what edits must not write, and what `applyPlan/masking` hides. */
 
-import { isMap, stringAt, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
+import { isMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import {
   collectFormerSecrets,
   collectSecrets,
+  listLiveNames,
   markAsStored,
   type ObjectSecrets,
   type Secrets,
@@ -50,10 +51,7 @@ export function collectObjectSecrets(snapshot: Snapshot, keepsVersions: boolean)
       ...(isSimulated(live) ? liveSecrets : hasStoredValues ? releasedSecrets : []),
     ],
     live: liveSecrets,
-    liveNames:
-      live.state === "live"
-        ? ["name", "namespace"].flatMap((key) => stringAt(live.live.object, "metadata", key) ?? [])
-        : [],
+    liveNames: live.state === "live" ? listLiveNames(live.live.object) : [],
     ...(keepsVersions && { versions: { written, stored, type: kind.type } }),
   };
 }

@@ -59,18 +59,21 @@ export const blameCommand: CliCommand<BlameOptions> = {
   notes: "Exit codes: 0 done, 1 an object was not found, 2 bad usage or input, 3 no answer or no permission.",
   ...combineFlags(liveObjectFlags, watchFlags, releaseReadFlags, maskingFlags, createOutputFlags("text", "json")),
   async run(options, environment) {
-    const { objects, exitCode } = await readLiveObjects(options, environment);
+    const { objects, exitCode, secrets } = await readLiveObjects(options, environment);
     if (options.watches) {
       for (const { object } of objects.filter(({ kind }) => kind.schemaSource === "deduced"))
         printLine(
           environment.stderr,
           `warning: no schema for ${object.kind}, so a list changes as a whole: give its CRD with --crds`,
         );
-      return objects.length === 0 ? exitCode : watchObjects(objects, options, environment);
+      return objects.length === 0 ? exitCode : watchObjects(objects, { ...options, secrets }, environment);
     }
     const evidentControllers = [...new Set(objects.flatMap(({ live }) => listEvidentControllers(live.live)))];
-    const deployed = await withClusterRecords(objects, options, environment);
-    const judged = hideLiveObjects(deployed, options).map((object) => ({ ...object, evidentControllers }));
+    const deployed = await withClusterRecords(objects, { ...options, readsRollouts: true }, environment);
+    const judged = hideLiveObjects(deployed, { ...options, secrets }).map((object) => ({
+      ...object,
+      evidentControllers,
+    }));
     environment.stdout(
       options.output === "json"
         ? `${printSafeJson({ objects: judged.map(toBlameJson) })}\n`

@@ -2,7 +2,7 @@
 
 import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
-import { hideWrite } from "../../applyPlan/masking/public.ts";
+import { hideWrite, noSecrets } from "../../applyPlan/masking/public.ts";
 import { parseRequestBody } from "../../applyPlan/queries/public.ts";
 import { failWith } from "../exitCode.ts";
 import type { CheckOptions, ClusterFlags } from "../flags/arguments.ts";
@@ -17,6 +17,8 @@ import {
   releaseReadFlags,
   stubManifestUri,
 } from "../objects/namedObjects.ts";
+import { readOfflineObjects } from "../objects/offlineObjects.ts";
+import { readSecretsBeside } from "../objects/secretReader.ts";
 import { formatWriteReport } from "../reports/writeReport.ts";
 
 /** The options of `explain-write`, which describe the request. */
@@ -107,9 +109,11 @@ async function runExplainWrite(options: ExplainWriteOptions, environment: CliEnv
   const parsedBody = parseRequestBody(text);
   if ("problem" in parsedBody) return failWith(environment, `the request body can't be read: ${parsedBody.problem}`);
 
+  const offlineObjects = await readOfflineObjects(options, environment);
+  if ("problem" in offlineObjects) return failWith(environment, offlineObjects.problem);
   const session = await openSessionForNamedObjects(
     options.object === undefined ? { objects: [parsedBody.body] } : { references: [options.object] },
-    options,
+    { ...options, offlineObjects },
     environment,
   );
   if ("problem" in session) return failWith(environment, session.problem, session.exitCode);
@@ -118,9 +122,12 @@ async function runExplainWrite(options: ExplainWriteOptions, environment: CliEnv
     const explainedWrite = await session.explainWriteAt(stubManifestUri, 0, { how, subresource, force, manager, text });
     if ("problem" in explainedWrite) return failWith(environment, explainedWrite.problem, exitCodes.unreachable);
     const { snapshot, explanation } = explainedWrite;
-    environment.stdout(
-      formatWriteReport({ snapshot, explanation: hideWrite(snapshot, explanation, options) }, options),
-    );
+    const { live } = snapshot;
+    const liveObjects = "live" in live ? [{ object: live.live.object, source: live.source }] : [];
+    const beside = await readSecretsBeside(liveObjects, offlineObjects.savedObjects, options, environment);
+    if ("problem" in beside) return failWith(environment, beside.problem, exitCodes.unreachable);
+    const hidden = hideWrite(snapshot, explanation, options, { ...noSecrets, live: beside.secrets });
+    environment.stdout(formatWriteReport({ snapshot, explanation: hidden }, options));
     return explanation.refusal === undefined ? exitCodes.clean : exitCodes.findings;
   } finally {
     session.dispose();

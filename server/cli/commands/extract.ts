@@ -5,10 +5,14 @@ import { extractManifestOfManager } from "../../checks/printers/public.ts";
 import { type CliCommand, UsageError } from "../flags/flags.ts";
 import { maskingFlags } from "../flags/maskingFlags.ts";
 import { exitCodes } from "../model.ts";
+import { withClusterRecords } from "../objects/clusterRecords.ts";
 import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../objects/liveObjects.ts";
+import { type ReleaseReadFlags, releaseReadFlags } from "../objects/namedObjects.ts";
 import { printLine } from "../terminal/printable.ts";
 
-export const extractCommand: CliCommand<LiveObjectOptions & MaskingOptions & { readonly manager: string }> = {
+export const extractCommand: CliCommand<
+  LiveObjectOptions & ReleaseReadFlags & MaskingOptions & { readonly manager: string }
+> = {
   name: "extract",
   summary: "Print a manifest of the fields that one manager owns",
   usage: "(TYPE/NAME… | TYPE [NAME… | -l SELECTOR] | -f FILE) --field-manager NAME [flags]",
@@ -19,16 +23,24 @@ export const extractCommand: CliCommand<LiveObjectOptions & MaskingOptions & { r
   flags: [
     { name: "field-manager", value: "NAME", description: "the manager whose fields are printed" },
     ...liveObjectFlags.flags,
+    ...releaseReadFlags.flags,
     ...maskingFlags.flags,
   ],
   read(parsedFlags) {
     const manager = parsedFlags.getString("field-manager");
     if (manager === undefined) throw new UsageError("give --field-manager NAME; the blame command lists the names");
-    return { ...liveObjectFlags.read(parsedFlags), ...maskingFlags.read(parsedFlags), manager };
+    return {
+      ...liveObjectFlags.read(parsedFlags),
+      ...releaseReadFlags.read(parsedFlags),
+      ...maskingFlags.read(parsedFlags),
+      manager,
+    };
   },
   async run(options, environment) {
-    const { objects, exitCode } = await readLiveObjects(options, environment);
-    const hider = createLiveObjectHider(objects, options);
+    const { objects, exitCode, secrets } = await readLiveObjects(options, environment);
+    // A release's stored values may hold a credential that no Secret has.
+    const deployed = await withClusterRecords(objects, { ...options, readsRollouts: false }, environment);
+    const hider = createLiveObjectHider(deployed, { ...options, secrets });
     const manifestTexts = objects.flatMap((liveObject) => {
       const manifest = extractManifestOfManager(liveObject, options.manager, hider);
       if ("text" in manifest) return manifest.text;

@@ -6,6 +6,8 @@
 import { statSync } from "node:fs";
 import path from "node:path";
 import { formatCount } from "../../../shared/util/text.ts";
+import { getNamespace } from "../../applyPlan/liveState/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { getErrorCode } from "../../io/files/public.ts";
 import { writeWholeFile } from "../../io/files/writeAtomically.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
@@ -15,7 +17,8 @@ import { type CliCommand, combineFlags, UsageError } from "../flags/flags.ts";
 import { maskingFlags } from "../flags/maskingFlags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
-import { printSavedCluster } from "../saved/format.ts";
+import { readSecretsBeside, type SourcedObject } from "../objects/secretReader.ts";
+import { printSavedCluster, type SavedCluster } from "../saved/format.ts";
 import { hideSavedCluster } from "../saved/hide.ts";
 import { createClusterResponseRecorder } from "../saved/record.ts";
 import { printLine } from "../terminal/printable.ts";
@@ -76,7 +79,10 @@ async function runSave(options: SaveOptions, environment: CliEnvironment): Promi
     isInputFile(path.resolve(environment.cwd, options.file), planRun)
   )
     return fail(`${options.file} is one of the inputs. Give --to another file`, exitCodes.usage);
-  const text = printSavedCluster(hideSavedCluster(saved, planRun?.plans ?? [], options));
+  const plans = planRun?.plans ?? [];
+  const beside = await readSecretsBeside(listPlannedLiveObjects(saved, plans), [], options, environment);
+  if ("problem" in beside) return fail(beside.problem, exitCodes.unreachable);
+  const text = printSavedCluster(hideSavedCluster(saved, plans, { ...options, secrets: beside.secrets }));
   try {
     if (options.file === undefined) environment.stdout(text);
     else await writeWholeFile(path.resolve(environment.cwd, options.file), text, 0o600);
@@ -85,6 +91,16 @@ async function runSave(options: SaveOptions, environment: CliEnvironment): Promi
   }
   printLine(environment.stderr, `Saved the state of ${formatCount(saved.objects.size, "object")} in ${saved.context}`);
   return exitCodes.clean;
+}
+
+/** The saved objects in the namespaces of the inputs. Others, such as a controller's settings, are only consulted. */
+function listPlannedLiveObjects({ objects, items }: SavedCluster, plans: readonly Plan[]): readonly SourcedObject[] {
+  const namespaces = new Set(plans.flatMap((plan) => plan.objects.map(({ object }) => object.namespace)));
+  return [...objects.values()].flatMap((answer) => {
+    if (!("item" in answer)) return [];
+    const object = items[answer.item] ?? null;
+    return namespaces.has(getNamespace(object)) ? { object, source: answer.source } : [];
+  });
 }
 
 /**

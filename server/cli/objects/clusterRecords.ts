@@ -1,4 +1,4 @@
-/** Adds to the objects of `blame` what other objects record of them: who deploys them, and their rollouts. */
+/** Adds to the objects of `blame` and `extract` what other objects record of them: who deploys them, and their rollouts. */
 
 import { findRevisionKind } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
@@ -14,13 +14,13 @@ const maxWorkloadsWithRollouts = 20;
 /** Manifests may name several clusters, and each has its own records. */
 export async function withClusterRecords(
   objects: readonly LiveObjectWithSchema[],
-  options: ClusterFlags & ReleaseReadFlags,
+  options: ClusterFlags & ReleaseReadFlags & { readonly readsRollouts: boolean },
   environment: CliEnvironment,
 ): Promise<readonly LiveObjectWithSchema[]> {
   const recordsByObject = new Map<LiveObjectWithSchema, Pick<LiveObjectWithSchema, "units" | "rollouts">>();
   const workloads = objects.filter(({ live }) => live.source.from === "cluster" && findRevisionKind(live.live.object));
-  const readsRollouts = workloads.length <= maxWorkloadsWithRollouts;
-  if (!readsRollouts)
+  const readsRollouts = options.readsRollouts && workloads.length <= maxWorkloadsWithRollouts;
+  if (options.readsRollouts && !readsRollouts)
     printLine(environment.stderr, `note: to see former values, select at most ${maxWorkloadsWithRollouts} workloads`);
   const objectsByContext = groupBy(objects, ({ live: { source } }) =>
     source.from === "cluster" ? source.context : undefined,

@@ -8,7 +8,8 @@ import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { matchesLabelSelector } from "../../../shared/manifest/labelSelector.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { maskSecret } from "../../../shared/masking/maskSecret.ts";
+import { collectSecrets, type Secrets } from "../../../shared/masking/hiddenValues.ts";
+import { hasSecretKind, maskSecret } from "../../../shared/masking/maskSecret.ts";
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findChangeOfLastApply } from "../../../shared/ownership/prediction/admission/lastApply.ts";
 import { describeLiveSource, formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -31,6 +32,7 @@ import { type NamedObjects, openSessionForNamedObjects, stubManifestUri } from "
 import { type ObjectSelection, readObjectSelection } from "./objectSelection.ts";
 import { listObjectsOfTypes, type TypeQuery } from "./objectsOfType.ts";
 import { type ObjectSourceOptions, readOfflineObjects } from "./offlineObjects.ts";
+import { readSecretsBeside } from "./secretReader.ts";
 
 export interface LiveObjectOptions extends ClusterFlags {
   readonly selection: ObjectSelection;
@@ -62,10 +64,29 @@ type ObjectSnapshot = Snapshot & { readonly key: ObjectKey };
 interface LiveObjectsResult {
   readonly objects: readonly LiveObjectWithSchema[];
   readonly exitCode: number;
+  /** All objects of the dump, if one was read. */
+  readonly savedObjects?: readonly Value[];
+  /** The values of the Secrets in the manifests, if those select the objects. */
+  readonly secrets?: Secrets;
 }
 
-/** Reads the live objects that the options select, and reports on stderr each one that could not be read. */
+/**
+ * Reads the live objects that the options select, and the secrets to hide in them. Reports on stderr each object that
+ * could not be read. If the Secrets could not be read, there are no objects.
+ */
 export async function readLiveObjects(
+  options: LiveObjectOptions,
+  environment: CliEnvironment,
+): Promise<Required<Omit<LiveObjectsResult, "savedObjects">>> {
+  const { objects, exitCode, savedObjects = [], secrets = [] } = await readSelectedObjects(options, environment);
+  const sourced = objects.map(({ live: { live, source } }) => ({ object: live.object, source }));
+  const beside = await readSecretsBeside(sourced, savedObjects, options, environment);
+  return "problem" in beside
+    ? { ...fail(environment, beside.problem, exitCodes.unreachable), secrets: [] }
+    : { objects, exitCode, secrets: [...secrets, ...beside.secrets] };
+}
+
+async function readSelectedObjects(
   options: LiveObjectOptions,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
@@ -79,7 +100,7 @@ export async function readLiveObjects(
   // What was skipped does not matter once every named object is found.
   if (selection.by === "type" || result.exitCode !== exitCodes.clean)
     for (const warning of offlineObjects.warnings) printLine(environment.stderr, warning);
-  return result;
+  return { ...result, savedObjects: offlineObjects.savedObjects };
 }
 
 function fail(environment: CliEnvironment, problem: string, exitCode: number = exitCodes.usage): LiveObjectsResult {
@@ -147,7 +168,9 @@ async function readObjectsOfFiles(
   if (dump !== undefined) {
     for (const warning of dump.warnings) printLine(environment.stderr, warning);
     const selectedObjects = dump.objects.filter(isSelected);
-    return selectedObjects.length === 0 ? failForSelector() : readSavedObjects(selectedObjects, options, environment);
+    if (selectedObjects.length === 0) return failForSelector();
+    const savedObjects = dump.objects.map(({ value }) => value);
+    return { ...(await readSavedObjects(selectedObjects, options, environment)), savedObjects };
   }
   // A template has syntax errors too, but is left to the plan.
   const brokenFile = contents.find(
@@ -162,10 +185,16 @@ async function readObjectsOfFiles(
   if (planRun === undefined) return { objects: [], exitCode: exitCodes.usage };
   if (planRun.plans.every(({ objects }) => objects.length === 0))
     return fail(environment, "no Kubernetes object was found");
-  const snapshots = listSnapshots(planRun.plans).filter(({ object }) => isSelected(object));
-  return snapshots.length === 0 && selector !== ""
-    ? failForSelector()
-    : collectLiveObjects(snapshots, options, environment);
+  const allSnapshots = listSnapshots(planRun.plans);
+  const snapshots = allSnapshots.filter(({ object }) => isSelected(object));
+  if (snapshots.length === 0 && selector !== "") return failForSelector();
+  const offlineObjects = await readOfflineObjects({ ...options, inputs: paths }, environment);
+  if ("problem" in offlineObjects) return fail(environment, offlineObjects.problem);
+  return {
+    ...collectLiveObjects(snapshots, options, environment),
+    savedObjects: offlineObjects.savedObjects,
+    secrets: allSnapshots.flatMap(({ object }) => (hasSecretKind(object.value) ? collectSecrets(object.value) : [])),
+  };
 }
 
 /** Uses the objects of `-f` as the live objects. The session supplies only their schemas. */

@@ -1,7 +1,7 @@
 /** Masks what reports hide in the objects that `save` has recorded. Their Secrets are masked already. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { decideLiveMasking, type MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
+import { decideLiveMasking, type LiveMaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { toSavedForm } from "../../../shared/masking/savedValues.ts";
 import type { Plan } from "../../applyPlan/types/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
@@ -11,11 +11,12 @@ import type { SavedCluster } from "./format.ts";
 export function hideSavedCluster(
   saved: SavedCluster,
   plans: readonly Plan[],
-  { showsHidden }: MaskingOptions,
+  { showsHidden, secrets }: LiveMaskingOptions,
 ): SavedCluster {
   const { items, objects, lists } = saved;
   const hider = decideLiveMasking([...items, ...[...lists.values()].flat()], hashWithProcessKey, {
     showsHidden,
+    stored: secrets,
     alsoHidden: (text) => plans.flatMap(({ masking }) => masking?.live.search(text) ?? []),
   });
   const hide = (object: Value): Value => toSavedForm(hider.mask(object, []));

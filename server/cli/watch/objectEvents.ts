@@ -3,7 +3,7 @@
  * Invariant: it keeps only the last version, whose Secret values are masked, and the texts to hide.
  */
 
-import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
+import type { MaskingOptions, Secrets } from "../../../shared/masking/hiddenValues.ts";
 import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
@@ -23,8 +23,8 @@ export type WatchEvent =
   | { readonly type: "created"; readonly managers: readonly Manager[] };
 
 export interface ObjectEventReader {
-  /** The first answer is the baseline, and has no events unless the object is gone. */
-  read(answer: ObjectReadResult): readonly WatchEvent[];
+  /** The first answer is the baseline, and has no events unless the object is gone. `secrets` are hidden too. */
+  read(answer: ObjectReadResult, secrets?: Secrets): readonly WatchEvent[];
   /** Call when versions before the next answer may be skipped. */
   markRestart(): void;
 }
@@ -41,9 +41,9 @@ export function createObjectEventReader(type: SchemaType, options: MaskingOption
     return [...changes, ...trackFights(before, after, valueChanges)];
   }
 
-  function compare(before: LiveLookupResult, after: LiveLookupResult): readonly WatchEvent[] {
+  function compare(before: LiveLookupResult, after: LiveLookupResult, secrets: Secrets): readonly WatchEvent[] {
     if (before.state === "live" && after.state === "live" && getUid(before.live) === getUid(after.live))
-      return compareHidden([before.live, after.live], listChanges);
+      return compareHidden([before.live, after.live], listChanges, secrets);
     trackFights = createFightTracker();
     const events: WatchEvent[] = [];
     if (before.state === "live") events.push({ type: "deleted" });
@@ -52,7 +52,7 @@ export function createObjectEventReader(type: SchemaType, options: MaskingOption
   }
 
   return {
-    read(answer) {
+    read(answer, secrets = []) {
       if (answer.state !== "live" && answer.state !== "absent") return [];
       const before = last;
       const after = decodeClusterAnswer(answer);
@@ -63,7 +63,7 @@ export function createObjectEventReader(type: SchemaType, options: MaskingOption
       mayHaveSkipped = false;
       if (before === undefined) return after.state === "absent" ? [{ type: "deleted" }] : [];
       if (isSameAnswer(before, after)) return [];
-      const events = compare(before, after);
+      const events = compare(before, after, secrets);
       return isAfterGap ? [{ type: "gap" }, ...events] : events;
     },
     markRestart() {

@@ -1,20 +1,24 @@
 /** `blame --watch`: prints the events of live objects on stdout, and the state of the connection on stderr. */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
+import type { LiveMaskingOptions, MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { readNamespaceSecrets } from "../../applyPlan/liveState/public.ts";
 import type { LiveObjectWithSchema } from "../../checks/printers/public.ts";
 import { type ClusterTarget, maxWatches, type ObjectKey, type WatchListener } from "../../io/cluster/ports.ts";
 import { failWith } from "../exitCode.ts";
 import type { ClusterFlags } from "../flags/arguments.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
+import { toSourceTarget } from "../objects/secretReader.ts";
 import { printLine } from "../terminal/printable.ts";
 import { printWatchEventJson } from "./eventJson.ts";
 import { describeWatchEvent } from "./eventText.ts";
 import { createObjectEventReader, type WatchEvent } from "./objectEvents.ts";
+import { createSecretTracker, type SecretTracker } from "./secretTracker.ts";
 import { createStatusFolder } from "./statusFolding.ts";
 
-type WatchOptions = ClusterFlags & MaskingOptions & { readonly output: "text" | "json"; readonly showsStatus: boolean };
+type WatchOptions = ClusterFlags &
+  LiveMaskingOptions & { readonly output: "text" | "json"; readonly showsStatus: boolean };
 
 /** Runs until the process is interrupted. Resolves to an exit code only if an object cannot be watched. */
 export async function watchObjects(
@@ -35,8 +39,7 @@ export async function watchObjects(
       );
     const { apiVersion, kind, name = "" } = subject.object;
     const key = { apiVersion, kind, namespace: stringAt(live.object, "metadata", "namespace"), name };
-    const context = options.allowsProjectConfigContext ? source.context : options.context;
-    const target = { kubeconfig: source.kubeconfig ?? options.kubeconfig, context, namespace: undefined };
+    const target = toSourceTarget(source, options);
     watchesById.set(JSON.stringify([target, key]), { target, key, subject });
   }
   if (watchesById.size > maxWatches)
@@ -52,10 +55,13 @@ export async function watchObjects(
         options.output === "json"
           ? createJsonPrinter(key, environment)
           : createTextPrinter(watchesById.size > 1 ? [formatObjectKey(key)] : [], options, environment);
+      const secrets = createSecretTracker(subject.live.live.object, options.secrets, (object) =>
+        readNamespaceSecrets(cluster, target, [object]),
+      );
       cluster.watch(
         target,
         key,
-        createListener({ key, subject, printEvents, onFailure: resolve }, options, environment),
+        createListener({ key, subject, secrets, printEvents, onFailure: resolve }, options, environment),
       );
     }
   });
@@ -88,12 +94,13 @@ function createTextPrinter(
 interface ObjectWatch {
   readonly key: ObjectKey;
   readonly subject: LiveObjectWithSchema;
+  readonly secrets: SecretTracker;
   readonly printEvents: EventPrinter;
   readonly onFailure: (problem: string) => void;
 }
 
 function createListener(
-  { key, subject, printEvents, onFailure }: ObjectWatch,
+  { key, subject, secrets, printEvents, onFailure }: ObjectWatch,
   options: MaskingOptions,
   { stderr, now }: CliEnvironment,
 ): WatchListener {
@@ -107,20 +114,36 @@ function createListener(
     state = "watching";
   }
 
+  // A version may have to wait for the Secrets, and what follows it must not overtake it.
+  let queue = Promise.resolve();
+  let hasFailed = false;
+  function enqueue(step: () => void | Promise<void>): void {
+    queue = queue.then(() => (hasFailed ? undefined : step()));
+  }
+
+  function fail(problem: string): void {
+    hasFailed = true;
+    onFailure(`cannot watch ${name}: ${problem}`);
+  }
+
   return {
     onAnswer(answer) {
       if (answer.state === "live") markWatching();
       const time = new Date(now()).toISOString().replace(/\.\d+Z$/, "Z");
-      printEvents(events.read(answer), time);
+      enqueue(async () => {
+        const known = await secrets.update(answer.state === "live" ? answer.object : undefined);
+        if ("problem" in known) fail(known.problem);
+        else printEvents(events.read(answer, known.secrets), time);
+      });
     },
     onFreshnessChange(isFresh) {
       if (isFresh) markWatching();
     },
-    onEnded: () => onFailure(`cannot watch ${name}: its kind could not be looked up`),
+    onEnded: () => enqueue(() => fail("its kind could not be looked up")),
     history: {
-      onRestart: events.markRestart,
+      onRestart: () => enqueue(events.markRestart),
       onInterrupted({ isPermanent, reason }) {
-        if (isPermanent) return onFailure(`cannot watch ${name}: ${reason}`);
+        if (isPermanent) return enqueue(() => fail(reason));
         if (state !== "broken") printLine(stderr, `warning: the watch of ${name} broke (${reason}); reconnecting`);
         state = "broken";
       },
