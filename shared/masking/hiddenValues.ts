@@ -23,6 +23,7 @@ import {
 import type { Range } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { encodeBase64 } from "../util/encoding.ts";
+import type { KnownSettings } from "./chartValues.ts";
 import { replaceFormerSecrets } from "./formerSecrets.ts";
 import { judgePath, mapTexts, maskLikelySecrets } from "./likelySecrets.ts";
 import { hasSecretKind } from "./maskSecret.ts";
@@ -65,12 +66,16 @@ interface HiderOptions extends MaskingOptions {
   readonly publicTexts?: ReadonlySet<string>;
   /** Finds the secrets of other objects. */
   readonly alsoHidden?: SecretSearch | undefined;
+  /** Without them, no value of a chart is known to stay out of its Secrets. */
+  readonly settings?: KnownSettings | undefined;
 }
 
 /** Hides the values of one side. `path` leads from the object to the value. */
 export interface ValueHider {
   /** Finds the secrets that are hidden wherever they occur. */
   readonly search: SecretSearch;
+  /** Tells which of a chart's values the text of a file may show. */
+  readonly settings: KnownSettings;
   /** Replaces what is hidden with tokens. `alsoHidden` finds further texts. Returns the same instance if nothing is. */
   mask(value: Value, path: FieldPath, alsoHidden?: SecretSearch): Value;
   /** Lists the texts that `mask` hides, and the secrets within them. */
@@ -177,7 +182,7 @@ export function listLiveNames(object: Value | undefined): readonly string[] {
 }
 
 function createHider(secrets: Secrets, digest: KeyedHashFunction, options: HiderOptions): ValueHider {
-  const { showsHidden = false, publicTexts } = options;
+  const { showsHidden = false, publicTexts, settings = { texts: new Set(), readsConfigMaps: false } } = options;
   const certainSecrets = secrets.filter(({ isSuspected }) => !isSuspected);
   const search = createSearch(showsHidden ? certainSecrets : secrets, digest, publicTexts);
   const certainTexts = new Set(certainSecrets.map(({ text }) => text));
@@ -196,6 +201,7 @@ function createHider(secrets: Secrets, digest: KeyedHashFunction, options: Hider
   ];
   return {
     search,
+    settings,
     hides,
     isCertain,
     mask: (value, path, alsoHidden) =>

@@ -21,7 +21,7 @@
  * Text cannot be masked as it enters, since edits and tools need it whole. It is redacted where it leaves:
  * - `writtenText.ts`: what a rule may quote of a manifest.
  * - `redactSource.ts`: a manifest's text, with dots for whatever `maskSecret` would mask.
- * - `codeFrames.ts`: the lines around a finding. Any value of a chart may be secret, so only the finding's is shown.
+ * - `chartValues.ts`: the values in a file that a template may put into a Secret, whatever their names.
  * - `outlines.ts`: the diff of an input that was not rendered, such as values, an env file or a SOPS file.
  * - `toolErrors.ts`: the error of a tool. `helmErrors.ts` and `kustomizeErrors.ts` say which inputs are secret.
  * - `pluginOutput.ts`: what a kubeconfig's credential plugin prints.

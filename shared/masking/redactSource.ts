@@ -1,6 +1,6 @@
 /** Redacts the Secrets in a manifest's text. Invariant: every character keeps its offset. */
 import { equalValues } from "../fieldpath/compare.ts";
-import { isList, isMap, type Value } from "../fieldpath/value.ts";
+import { isCollection, isList, isMap, type Value } from "../fieldpath/value.ts";
 import { splitDocuments } from "../manifest/documents.ts";
 import type { Range } from "../manifest/model.ts";
 import { parseDocument } from "../manifest/parseDocument.ts";
@@ -14,11 +14,13 @@ export function redactSecrets(text: string): string {
   return documents.map((document) => (/secret|\\/i.test(document) ? redactDocument(document) : document)).join("");
 }
 
-/** Like `redactSecrets`, but leaves the documents that are no objects to `findSecretData`. */
+/** Like `redactSecrets`, but leaves templates and the documents that are no objects to `findSecretData`. */
 export function redactSecretObjects(text: string): string {
   return splitDocuments(text)
     .map(({ text: document }) =>
-      /secret|\\/i.test(document) && parseDocument(document).kind === "objects" ? redactDocument(document) : document,
+      /secret|\\/i.test(document) && ["objects", "broken"].includes(parseDocument(document).kind)
+        ? redactDocument(document)
+        : document,
     )
     .join("");
 }
@@ -36,6 +38,10 @@ export function findSecretData(text: string): readonly Range[] {
     const isInBlock = blockStart !== undefined && (isAction || indentation + Number(isItem) > blockStart);
     const key = isInBlock ? null : keyPattern.exec(line);
     if (!isInBlock) blockStart = key === null ? undefined : contentStart;
+    // A template may keep a password in a variable.
+    const assignment = blockStart === undefined ? /\$\w{1,100} :?= (?=.*["`])/.exec(line) : null;
+    if (assignment !== null)
+      return { start: offset + assignment.index + assignment[0].length, end: offset + line.length };
     const start = key === null ? valueStart : key.index + key[0].length;
     const value = line.slice(start);
     return blockStart === undefined || isHarmless(value) ? [] : { start: offset + start, end: offset + line.length };
@@ -83,6 +89,10 @@ interface RedactionRanges {
 
 /** Marks keys and unmasked values as shown, and the targets of masked aliases as hidden. */
 function collectRedactionRanges(node: YamlNode, value: Value, maskedValue: Value, ranges: RedactionRanges): void {
+  if ((node.kind === "map" || node.kind === "list") && node.flow && isCollection(maskedValue)) {
+    const commas = node.entries.flatMap(({ commaOffset }) => commaOffset ?? []);
+    for (const start of [node.start, ...commas, node.end - 1]) ranges.shownRanges.push({ start, end: start + 1 });
+  }
   if (node.kind === "map" && isMap(value) && isMap(maskedValue)) {
     // If a key is duplicated, `value` and `maskedValue` have only its last value, so only the last entry can be
     // compared.

@@ -93,7 +93,7 @@ function isWords(part: string): boolean {
   return (words.length === 1 || part.length >= words.length * 3.5) && words.every(isWord);
 }
 
-function unquote(text: string): string {
+export function unquote(text: string): string {
   return /^["']/.test(text) && text.length > 1 && text.endsWith(text.charAt(0)) ? text.slice(1, -1) : text;
 }
 

@@ -1,17 +1,18 @@
 /**
- * Puts dots in place of the hidden values in the text of a file.
+ * Puts dots in place of the hidden values in the text of a file, for code frames and for the diffs of edits.
  * Invariant: every character keeps its offset.
  */
 
-import { parseDocumentTrees, splitDocuments } from "../manifest/documents.ts";
+import { type DocumentSyntaxTrees, parseDocumentTrees, splitDocuments } from "../manifest/documents.ts";
 import { type Range, shiftRange } from "../manifest/model.ts";
-import { resolveAlias, type ScalarNode, type YamlNode } from "../yaml/node.ts";
-import { inlineValuesPattern } from "./codeFrames.ts";
+import { resolveAlias, type YamlNode } from "../yaml/node.ts";
+import { findPossibleSecretValues, hasInlineValues } from "./chartValues.ts";
 import type { ValueHider } from "./hiddenValues.ts";
 import { findLikelySecrets } from "./likelySecrets.ts";
 import { createQuoteSearch } from "./quotedValues.ts";
 import { replaceWithDots } from "./ranges.ts";
 import { findSecretData, redactSecretObjects } from "./redactSource.ts";
+import { findContent, findText, getText } from "./scalarNodes.ts";
 import { findSecretForms } from "./secretForms.ts";
 import { judgeEntry, judgeItem, type Secrecy } from "./secretNames.ts";
 import type { SecretSearch } from "./secretSearch.ts";
@@ -19,7 +20,7 @@ import { isHarmless, isPlainText } from "./settingValues.ts";
 import { minSecretLength } from "./storedValues.ts";
 
 /** Gives a file's text with dots for what is hidden. `formerText` is the text before the edits that led to it. */
-export type SourceRedactor = (text: string, formerText?: string) => string;
+export type SourceRedactor = (file: string, text: string, formerText?: string) => string;
 
 export interface SourceSecrets {
   /** The decision for the values of files. */
@@ -31,8 +32,8 @@ export interface SourceSecrets {
    * the field that gets it.
    */
   readonly outsideManifest: SecretSearch;
-  /** Set if the Secret objects in the texts are masked already, and their placeholders must stay readable. */
-  readonly hasMaskedSecrets?: true;
+  /** Set if the texts are outlines, whose secret values are masked already. Their placeholders must stay readable. */
+  readonly isOutline?: true;
 }
 
 type NamedSearch = (text: string, secrecy: Secrecy) => readonly Range[];
@@ -41,7 +42,7 @@ export function createSourceRedactor({
   written,
   inNewLine,
   outsideManifest,
-  hasMaskedSecrets,
+  isOutline,
 }: SourceSecrets): SourceRedactor {
   const find: NamedSearch = (text, secrecy) =>
     findLikelySecrets(text, secrecy).filter((secret) => written.hides(secret, text));
@@ -50,12 +51,11 @@ export function createSourceRedactor({
     text.length >= minSecretLength && !isHarmless(text) && written.isCertain(text)
       ? [{ start: 0, end: text.length }]
       : find(text, secrecy);
-  function findInDocument(text: string): readonly Range[] {
-    const { roots, error, hasTemplateSyntax } = parseDocumentTrees(text);
+  function findInDocument(text: string, { roots, error, hasTemplateSyntax }: DocumentSyntaxTrees): readonly Range[] {
     if (error !== undefined || hasTemplateSyntax)
       return [...outsideManifest(text), ...find(text, "plain"), ...findSecretData(text)];
     const isManifest = roots.length > 0 && roots.every((root) => findText(root, "apiVersion") !== undefined);
-    const hasValues = !isManifest || inlineValuesPattern.test(text);
+    const hasValues = !isManifest || hasInlineValues(text);
     return [
       ...(isManifest ? [] : outsideManifest(text)),
       ...roots.flatMap((root) => findInNode(text, root, "plain", hasValues ? findInValues : find)),
@@ -63,21 +63,35 @@ export function createSourceRedactor({
       ...findSecretData(text),
     ];
   }
-  return (text, formerText = text) => {
+  const listPossibleValues = (file: string, text: string): readonly string[] =>
+    splitDocuments(text).flatMap(({ text: document }) =>
+      findPossibleSecretValues(file, document, parseDocumentTrees(document), written.settings).map(({ start, end }) =>
+        document.slice(start, end).trim(),
+      ),
+    );
+  return (file, text, formerText = text) => {
     let end = 0;
-    const byName = splitDocuments(text).flatMap(({ text: document }) => {
+    const documents = splitDocuments(text).map(({ text: document }) => {
       const start = end;
       end += document.length;
-      return findInDocument(document).map((range) => shiftRange(range, start));
+      const trees = parseDocumentTrees(document);
+      const shift = (range: Range): Range => shiftRange(range, start);
+      return {
+        certain: findInDocument(document, trees).map(shift),
+        possible: isOutline ? [] : findPossibleSecretValues(file, document, trees, written.settings).map(shift),
+      };
     });
     const formerLines = new Set(formerText.split("\n"));
-    const inNewLines = [...text.matchAll(/[^\n]+/g)].flatMap(({ 0: line, index }) =>
-      formerLines.has(line) ? [] : inNewLine(line).map((range) => shiftRange(range, index)),
-    );
-    return replaceWithDots(hasMaskedSecrets ? text : redactSecretObjects(text), [
-      ...byName,
+    const newLines = [...text.matchAll(/[^\n]+/g)].filter(([line]) => !formerLines.has(line));
+    // An edit writes no value of a Secret, so what it has added needs no rendering to be shown.
+    const formerValues = new Set(formerText === text ? [] : listPossibleValues(file, formerText));
+    const isFormer = ({ start, end }: Range): boolean =>
+      formerText === text || formerValues.has(text.slice(start, end).trim());
+    return replaceWithDots(isOutline ? text : redactSecretObjects(text), [
+      ...documents.flatMap(({ possible }) => possible).filter(isFormer),
+      ...documents.flatMap(({ certain }) => certain),
       ...written.search(text),
-      ...inNewLines,
+      ...newLines.flatMap(({ 0: line, index }) => inNewLine(line).map((range) => shiftRange(range, index))),
     ]);
   };
 }
@@ -108,20 +122,6 @@ function findInNode(text: string, node: YamlNode, secrecy: Secrecy, find: NamedS
   return node.entries.flatMap(({ key, value }) =>
     findInNode(text, value, judgeEntry(secrecy, getText(key) ?? "", readText), find),
   );
-}
-
-/** A scalar without its quotes or the header of its block. */
-function findContent(text: string, { start, end, style }: ScalarNode): Range {
-  if (style === "literal" || style === "folded") return { start: text.indexOf("\n", start) + 1 || end, end };
-  return style === "single" || style === "double" ? { start: start + 1, end: end - 1 } : { start, end };
-}
-
-function findText(node: YamlNode, name: string): string | undefined {
-  return node.kind === "map" ? getText(node.entries.find(({ key }) => getText(key) === name)?.value) : undefined;
-}
-
-function getText(node: YamlNode | undefined): string | undefined {
-  return node?.kind === "scalar" ? node.text : undefined;
 }
 
 /** Limits the text in which each word is looked up. Beyond it, every word counts as a part. */

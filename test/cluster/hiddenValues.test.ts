@@ -66,6 +66,22 @@ test("--show-hidden shows a change in the cluster, and no stored value", async (
   expect(blamed + upgraded + reused).not.toMatch(/made-up|swordfish/);
 });
 
+test("a code frame shows a setting, and no value that may end up in a Secret", async () => {
+  const templates = {
+    "secret.yaml":
+      "apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {a: {{ .Values.pin }}, b: {{ .Values.conn | sha256sum }}}\n",
+    "config.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: shop}\ndata:\n  level: {{ .Values.level }}\n",
+  };
+  const values = "pin: zq7\nlevel: info\nconn: correcthorse\n";
+  const { run, write } = await installPackedRelease(cluster, "helm4", { templates, defaults: "", values });
+  write("prod.yaml", values.replace("info", "80"));
+  for (const flags of ["", " --show-hidden"]) {
+    const { stdout } = await run(`check -o plan --verbose ${inputs} --values prod.yaml${flags}`);
+    expect(stdout).toMatch(/pin: •{3}\n.*level: 80\n.*\n.*conn: •{12}\n/);
+    expect(stdout).not.toMatch(/zq7|correcthorse/);
+  }
+});
+
 test("a switch in a chart's configuration file is shown with its key", async () => {
   const config =
     "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\ndata:\n  config.yaml: |\n    {{- toYaml .Values.config | nindent 4 }}\n";

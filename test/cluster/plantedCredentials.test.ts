@@ -179,6 +179,19 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
     const dryRuns = await Promise.all(
       atObjects.map(async (at) => ({ ...at, agreed: (await send("fieldOwnership/verifyPlan", at)).plan })),
     );
+    const fixes = await Promise.all(
+      diagnostics.map(async (one) => {
+        const params = { textDocument, range: one.range, context: { diagnostics: [one] } };
+        const actions: readonly { title: string }[] = await send("textDocument/codeAction", params);
+        return actions.slice(0, 2).map(({ title }) => ({ uri, position: one.range.start, title }));
+      }),
+    );
+    // The edit is declined, so that every fix is tried on the same text.
+    const offeredEdits: unknown[] = [];
+    editor.connection.onRequest("workspace/applyEdit", (edit: unknown) => {
+      offeredEdits.push(edit);
+      return { applied: false };
+    });
     const paramsByMethod: Readonly<Record<string, readonly unknown[]>> = {
       "textDocument/diagnostic": [{ textDocument }],
       "textDocument/codeLens": [{ textDocument }],
@@ -231,7 +244,7 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
         { uri: "object:config", type: "cm", name: "config", namespace },
       ],
       "fieldOwnership/explainError": [{ text: applyError, uris: [uri] }],
-      "fieldOwnership/applyFix": atObjects.map((at) => ({ ...at, title: "No such fix" })),
+      "fieldOwnership/applyFix": fixes.flat(),
       "fieldOwnership/helmReleases": [{ uri }],
       "fieldOwnership/target": [{ uri }],
       "fieldOwnership/pastedCommand": [
@@ -241,12 +254,16 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
       "fieldOwnership/alive": [{}],
     };
     expect(Object.keys(paramsByMethod)).toEqual(expect.arrayContaining([...(await listOwnRequests())]));
+    for (const capability of Object.keys(editor.initialized.capabilities).filter((name) => name.endsWith("Provider")))
+      expect(Object.keys(paramsByMethod)).toContain(`textDocument/${capability.replace("Provider", "")}`);
     for (const [request, allParams] of Object.entries(paramsByMethod))
       for (const params of allParams) {
         // An edit comes with the text that it applies to, which the client has anyway.
         const answer = JSON.stringify(await send(request, params), (_, value) => (value === manifest ? "" : value));
         expect.soft(listLeaks(answer ?? ""), request).toEqual([]);
       }
+    expect(offeredEdits).not.toEqual([]);
+    expect(listLeaks(JSON.stringify(offeredEdits), textsOutsideFiles)).toEqual([]);
     expect(listLeaks(JSON.stringify([...editor.statuses]))).toEqual([]);
     expect(listWrittenLeaks(root)).toEqual([]);
   });

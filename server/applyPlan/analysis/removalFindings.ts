@@ -48,7 +48,7 @@ interface RemovalLocation {
   readonly range?: Range;
   /** Set if no Helm value is known to cause the removal. An edit in another file may then be the cause. */
   readonly isCauseUnknown?: true;
-  readonly causeValue?: DisablingChartValue["causeValue"];
+  readonly isAtChartValue?: DisablingChartValue["isAtChartValue"];
 }
 
 /** A row of an inventory, about which its deployer was asked. */

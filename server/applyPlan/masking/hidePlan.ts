@@ -25,10 +25,11 @@ import {
   noFieldTexts,
   redactSentences,
 } from "./quotes.ts";
+import { collectSettings } from "./settings.ts";
 import { decideUnitMasking, joinSecrets } from "./unitSecrets.ts";
 
 export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan & { readonly masking: Masking }> {
-  const masking = decideForUnit(plan.objects, options);
+  const masking = decideForUnit(plan, options);
   const fieldTexts: FieldTexts[] = [];
   const chosenTexts: FieldTexts[] = [];
   const chosenSearches = new Set<SecretSearch>([masking.written.search]);
@@ -60,12 +61,12 @@ export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan 
   const objects = plan.objects.map(hideObject);
   const allTexts = joinFieldTexts(fieldTexts);
   const redact = createSentenceRedactor(noFieldTexts, masking.written.search);
-  const redactSource = createSourceRedactor({
+  const inSources = {
     written: masking.written,
     inNewLine: () => [],
-    hasMaskedSecrets: true,
     outsideManifest: createPartSearch(allTexts.written),
-  });
+  };
+  const redactOutline = createSourceRedactor({ ...inSources, isOutline: true });
   const searchChosen: SecretSearch = (text) => [...chosenSearches].flatMap((search) => search(text));
   const { recipe, rewrites, inputChanges } = plan;
   return markHidden({
@@ -73,8 +74,8 @@ export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan 
     masking,
     objects,
     findings: redactSentences(plan.findings, redact),
-    texts: hideTexts(plan.texts, redactSource),
-    ...(inputChanges && { inputChanges: inputChanges.map((change) => hideInputChange(change, redactSource)) }),
+    texts: hideTexts(plan.texts, createSourceRedactor(inSources)),
+    ...(inputChanges && { inputChanges: inputChanges.map((change) => hideInputChange(change, redactOutline)) }),
     ...(rewrites && { rewrites: rewrites.map((rewrite) => hideRewrite(masking, rewrite, allTexts)) }),
     ...(recipe && {
       recipe:
@@ -85,8 +86,8 @@ export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan 
   });
 }
 
-function decideForUnit(objects: readonly PlannedObject[], options: MaskingOptions): Masking {
-  const secrets = objects.map(({ object, live, secrets, states, rows = [], differsFromBase }) => {
+function decideForUnit(plan: Plan, options: MaskingOptions): Masking {
+  const secrets = plan.objects.map(({ object, live, secrets, states, rows = [], differsFromBase }) => {
     const liveNames = live?.state === "live" ? [object.name, object.namespace ?? object.name] : [];
     if (secrets !== undefined && !differsFromBase) return { ...secrets, liveNames };
     // These objects were not analyzed, or their rows compare two renderings.
@@ -101,7 +102,7 @@ function decideForUnit(objects: readonly PlannedObject[], options: MaskingOption
       liveNames,
     };
   });
-  return decideUnitMasking(joinSecrets(secrets), options);
+  return decideUnitMasking(joinSecrets(secrets), options, collectSettings(plan));
 }
 
 function hideRow(masking: Masking, row: PlanRow): PlanRow {
@@ -129,23 +130,18 @@ function hideStates(masking: Masking, states: BeforeAfterStates): BeforeAfterSta
 
 function hideTexts(texts: SourceTexts, redact: SourceRedactor): SourceTexts {
   const linesByFile = new Map<string, LineIndex>();
-  function hideLines(lines: LineIndex): LineIndex {
-    const text = Array.from({ length: lines.lineCount }, (_, line) => lines.lineText(line)).join("\n");
-    const redactedLines = redact(text).split("\n");
-    return { ...lines, lineText: (line) => redactedLines[line] ?? "" };
-  }
   return {
     ...texts,
-    redactedLines: (file) => getOrCompute(linesByFile, file, () => hideLines(texts.redactedLines(file))),
+    redactedLines: (file) => getOrCompute(linesByFile, file, () => texts.redactedLines(file, redact)),
   };
 }
 
 /** Two hidden values may get the same dots, so a line whose hidden value has changed says so. */
 function hideInputChange({ name, before, after }: InputChange, redact: SourceRedactor): InputChange {
   const [formerLines, lines] = [new Set(before.split("\n")), after.split("\n")];
-  const redactedBefore = redact(before);
+  const redactedBefore = redact(name, before);
   const shownFormerLines = new Set(redactedBefore.split("\n"));
   const markChange = (line: string, index: number): string =>
     shownFormerLines.has(line) && !formerLines.has(lines[index] ?? "") ? `${line} (changed)` : line;
-  return { name, before: redactedBefore, after: redact(after).split("\n").map(markChange).join("\n") };
+  return { name, before: redactedBefore, after: redact(name, after).split("\n").map(markChange).join("\n") };
 }

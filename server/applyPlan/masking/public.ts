@@ -13,5 +13,6 @@ export { createLiveObjectHider, hideLiveObjects } from "./liveObjects.ts";
 export { createHiderFromMasking, createSnapshotHider, decideSnapshotMasking } from "./openFiles.ts";
 export { createPredictionHider, hideWrite } from "./predictions.ts";
 export { hideReview } from "./review.ts";
+export { listRenderedSettings } from "./settings.ts";
 export { noSecrets } from "./unitSecrets.ts";
 export { createHiddenComparison } from "./versions.ts";

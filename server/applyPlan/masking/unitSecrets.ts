@@ -1,5 +1,6 @@
 /** Joins the secrets of a unit's objects, since what one object hides is hidden in all of them. */
 
+import type { KnownSettings } from "../../../shared/masking/chartValues.ts";
 import type { UnitSecrets } from "../../../shared/masking/hiddenValues.ts";
 import {
   decideMasking,
@@ -23,8 +24,12 @@ export function joinSecrets(all: readonly UnitSecrets[]): UnitSecrets {
   return { written, live, liveNames: [...new Set(all.flatMap(({ liveNames }) => liveNames))] };
 }
 
-export function decideUnitMasking(secrets: UnitSecrets, { showsHidden }: MaskingOptions = {}): Masking {
-  return decideMasking(secrets, hashWithProcessKey, { showsHidden, publicTexts: new Set(secrets.liveNames) });
+export function decideUnitMasking(
+  secrets: UnitSecrets,
+  { showsHidden }: MaskingOptions = {},
+  settings?: KnownSettings,
+): Masking {
+  return decideMasking(secrets, hashWithProcessKey, { showsHidden, settings, publicTexts: new Set(secrets.liveNames) });
 }
 
 const indexSecrets = memoize((secrets: UnitSecrets) => ({

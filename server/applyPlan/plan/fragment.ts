@@ -43,7 +43,7 @@ export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]
     leftOut: fragments.flatMap(({ leftOut = [] }) => leftOut),
     warnings: [...new Set(fragments.flatMap(({ warnings = [] }) => warnings))],
     notes: fragments.flatMap(({ notes = [] }) => notes),
-    texts: createSourceTexts(new Map(fragments.flatMap(({ texts = [] }) => [...texts])), objects),
+    texts: createSourceTexts(new Map(fragments.flatMap(({ texts = [] }) => [...texts]))),
   };
 }
 

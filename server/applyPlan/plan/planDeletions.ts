@@ -72,11 +72,11 @@ export function planRemovedObjects(
     getOrCompute(filesByPath, file, () => fileAt(file, texts.get(file) ?? ""));
 
   function planRemoval(removal: RemovedObject): PlannedObject {
-    const { key, live, outcome, file, successor, causeValue } = removal;
+    const { key, live, outcome, file, successor, isAtChartValue } = removal;
     // The rule reports a renamed object at its successor.
     const hasFinding = outcome.kind === "unknown" || (reported.has(removal) && successor === undefined);
     const finding = hasFinding ? createRemovalFinding(getFile(file), removal) : undefined;
-    const findings = finding === undefined ? [] : [{ ...finding, file, related: [], causeValue }];
+    const findings = finding === undefined ? [] : [{ ...finding, file, related: [], isAtChartValue }];
     const before = options.states && outcome.kind !== "unknown" ? decodeLiveObject(live) : undefined;
     const { type } = kinds.getKindInfo(appliedFile.target, key.apiVersion, key.kind);
     const commonStateFields = { type, names: appliedFile.names, isUnknown: () => false, locate: () => undefined };

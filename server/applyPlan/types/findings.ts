@@ -49,11 +49,8 @@ interface LocatedFinding extends Finding {
 
 interface InPlan extends LocatedFinding, SourceLocation {
   readonly related: readonly { readonly message: string; readonly file: string; readonly range: Range }[];
-  /**
-   * Set if the finding is about a deletion and is located at the chart value that causes the deletion. Code frames show
-   * that value only if it is `empty`, since any other value may be secret.
-   */
-  readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
+  /** Set if the finding is about a deletion and is located at the chart value that causes the deletion. */
+  readonly isAtChartValue?: DisablingChartValue["isAtChartValue"] | undefined;
   /** The key path of the chart value whose edit causes a finding about a whole release. */
   readonly causeKeys?: readonly string[] | undefined;
   /** The file that the read policy refuses, if the build fails for that reason. */

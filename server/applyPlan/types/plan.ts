@@ -7,6 +7,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { Masking } from "../../../shared/masking/hiddenValues.ts";
+import type { SourceRedactor } from "../../../shared/masking/sourceValues.ts";
 import type { DeletionDoubt } from "../../../shared/ownership/model/deletion.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
@@ -70,6 +71,8 @@ export interface Plan {
    */
   readonly comparisonNotes?: readonly string[];
   readonly texts: SourceTexts;
+  /** The texts that the rendering has outside its Secrets. Set only if lines of a file may be printed. Not for output. */
+  readonly renderedSettings?: ReadonlySet<string>;
   /**
    * The changed inputs of whatever was not rendered, such as a chart that was not fetched. Also the changed SOPS files.
    */
@@ -195,6 +198,6 @@ export interface SourceTexts {
   positionAt(file: string, offset: number): Position;
   /** Whether `text` is the content that the file had when it was planned, so that the plan's edits are still valid. */
   isCurrent(file: string, text: string): boolean;
-  /** The file as a code frame may show it: whatever may be secret is blanked, and offsets are unchanged. */
-  redactedLines(file: string): LineIndex;
+  /** The file as a code frame may show it. `hidePlan` supplies `redact`, and without one every line is blank. */
+  redactedLines(file: string, redact?: SourceRedactor): LineIndex;
 }

@@ -23,14 +23,19 @@ export function printFileRewrite(fileEdits: FileEdits, name: string, useColor: b
 }
 
 /** A file before its edits, with a dot for each character that a plan hides. */
-function redactOriginalText({ text, redactors = [] }: Pick<FileEdits, "text" | "redactors">): string {
-  return redactors.reduce((before, redact) => redact(before), text);
+function redactOriginalText({
+  path: file,
+  text,
+  redactors = [],
+}: Pick<FileEdits, "path" | "text" | "redactors">): string {
+  return redactors.reduce((before, redact) => redact(file, before), text);
 }
 
 /** The same after its edits. */
-export function redactEditedText({ text, edits, redactors = [] }: FileEdits): string {
+export function redactEditedText({ path: file, text, edits, redactors = [] }: FileEdits): string {
   return redactors.reduce(
-    (after, redact, index) => redact(after, redactOriginalText({ text, redactors: redactors.slice(0, index) })),
+    (after, redact, index) =>
+      redact(file, after, redactOriginalText({ path: file, text, redactors: redactors.slice(0, index) })),
     applyEdits(text, edits),
   );
 }

@@ -36,6 +36,8 @@ export interface Rendering {
   readonly passedValues?: Pick<PrivateInput, "name" | "isCopiedBy">;
   /** The tokens of a chart's values whose name suggests a secret. */
   readonly chartSecrets?: Secrets;
+  /** Lists a chart's own values, or none if one of its templates may render a Secret. */
+  readonly listValuesWithoutSecret?: () => readonly Value[];
   /** Set if a chart got the real credentials among its stored values. */
   readonly hasStoredCredentials?: true;
   /** Set if `HELM_DRIVER` says where the release is kept, so that it cannot be anywhere else. */

@@ -145,6 +145,6 @@ function joinTexts(liveTexts: SourceTexts, baseTexts: SourceTexts): SourceTexts 
     files: [...new Set([...liveTexts.files, ...baseTexts.files])],
     positionAt: (file, offset) => select(file).positionAt(file, offset),
     isCurrent: (file, text) => select(file).isCurrent(file, text),
-    redactedLines: (file) => select(file).redactedLines(file),
+    redactedLines: (file, redact) => select(file).redactedLines(file, redact),
   };
 }

@@ -4,7 +4,6 @@ import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { mayBeSecretEdit } from "../../../shared/masking/codeFrames.ts";
 import { collectReachable, getOrCompute } from "../../../shared/util/collections.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { removesObject } from "../../checks/rules/public.ts";
@@ -45,7 +44,6 @@ export interface Cause extends SourceLocation {
   readonly removed?: string | undefined;
   /** Set if the cause is the deletion of this file. The location is then a substitute, such as the deployer's path. */
   readonly deletedFile?: string;
-  readonly mayBeSecret?: boolean;
   readonly edit?: Edit;
 }
 
@@ -77,7 +75,6 @@ export async function createCauseFinder(
   const causesById = new Map<ObjectId, Cause | undefined>();
   const isDeleted = (file: string): boolean => !texts.has(file) && !run.texts.files.includes(file);
   const repositoryRoot = change?.revision.root;
-  const takesSecretValues = listValueSources(run.unit.deployer).some(({ kind }) => kind === "Secret");
   const objectsById = new Map(run.objects.map((planned) => [getObjectId(planned.object), planned]));
   const newObjects = run.objects.flatMap(({ object, removal, live }) =>
     removal || live?.state === "live" ? [] : object,
@@ -101,14 +98,11 @@ export async function createCauseFinder(
 
   function toCause(edit: Edit | undefined): Cause | undefined {
     if (edit === undefined) return undefined;
-    const { file, range, keys, before, after } = edit;
+    const { file, range, before, after } = edit;
     const isRemoval = before !== undefined && after === undefined;
     const removed = isRemoval ? nameRemovedEntry(edit) : undefined;
     const note = removed && `${removed} was removed next to this line`;
-    // A file without a kind may be what a secretGenerator reads.
-    const mayBeGenerated = takesSecretValues && stringAt(edit.document, "kind") === undefined;
-    const mayBeSecret = mayBeGenerated || mayBeSecretEdit(keys, isRemoval);
-    if (range !== undefined) return { file, range, note, removed, edit, mayBeSecret };
+    if (range !== undefined) return { file, range, note, removed, edit };
     if (!isDeleted(file)) return undefined;
     const referrer = findHeaviest(allEdits, (other) =>
       Number(other.range !== undefined && dropsPath(other, file, repositoryRoot)),
@@ -137,7 +131,7 @@ export async function createCauseFinder(
     if (cause !== undefined) return cause;
     // The edit has no range if a template changed in several places, so blame the start of the file.
     if (edit !== undefined && edit.file === origin && !isDeleted(origin))
-      return { file: origin, range: { start: 0, end: 0 }, mayBeSecret: true };
+      return { file: origin, range: { start: 0, end: 0 } };
     if (edit !== undefined && isDeleted(edit.file) && run.unit.declaration !== undefined) {
       const { file, range } = run.unit.declaredAt;
       return toDeletedFileCause(edit, file, locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range);
@@ -181,7 +175,7 @@ export async function createCauseFinder(
     );
     const isOfDeletion = finding.code === removesObject.code || planned?.removal !== undefined;
     const deleted = isOfDeletion && planned ? findDeletedObject(run, objectsById, planned) : undefined;
-    if (isOnEdit && (deleted === undefined || finding.causeValue !== undefined)) return undefined;
+    if (isOnEdit && (deleted === undefined || finding.isAtChartValue)) return undefined;
     const reachesObject = (edit: Edit): boolean => canReach(edit, finding.object);
     if (deleted === undefined) return toCause(findHeaviest(edits, createFailureWeigher(finding, reachesObject)));
     const id = getObjectId(deleted);

@@ -50,7 +50,7 @@ export function createLossFixFinder(
     planned: PlannedObject | undefined,
     cause: Cause | undefined,
   ): Edit | undefined {
-    if (cause === undefined && planned?.removal !== undefined && finding.causeValue === undefined) return undefined;
+    if (cause === undefined && planned?.removal !== undefined && !finding.isAtChartValue) return undefined;
     const edits = changed.edits.filter(({ file, range, keys, before, after }) => {
       const isWritten = keys.length > 0 ? after !== undefined : before === undefined && after === undefined;
       return isWritten && isAt(cause ?? finding, file, range);

@@ -119,7 +119,7 @@ export function createCauseLocator(
         (cause.file === finding.file && cause.range.start === finding.range.start && !cause.note)
       )
         return finding;
-      const { file, range, note, mayBeSecret } = cause;
+      const { file, range, note } = cause;
       causeFiles.add(file);
       // When a rename loses data, the finding is attached to the new object. The new object itself loses nothing, so it
       // gets no "it affects" note.
@@ -133,7 +133,7 @@ export function createCauseLocator(
           range: finding.range,
         });
       related.push(...finding.related);
-      return { ...finding, file, range, related, causeValue: mayBeSecret ? "set" : undefined };
+      return { ...finding, file, range, related, isAtChartValue: undefined };
     }
 
     const gaps = [...run.gaps];
@@ -169,7 +169,7 @@ export function createCauseLocator(
     // If a file was saved after planning, the plan's offsets no longer fit its text, so no finding is moved.
     if ([...newTexts].some(([file, text]) => run.texts.files.includes(file) && !run.texts.isCurrent(file, text)))
       return run;
-    return { ...run, findings, objects, gaps, texts: addSourceTexts(run.texts, newTexts, objects) };
+    return { ...run, findings, objects, gaps, texts: addSourceTexts(run.texts, newTexts) };
   };
 }
 

@@ -12,6 +12,7 @@ import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../../applyPlan/liveState/public.ts";
+import { listRenderedSettings } from "../../applyPlan/masking/public.ts";
 import {
   createSourceTexts,
   listFindings,
@@ -258,11 +259,13 @@ async function renderAndPlan(
   // Give the plan the deployer object as built, since other units refer to this unit by that object. A parent's build
   // may set the object's namespace and dependencies.
   const { deployer, source } = renderedUnit.unit;
-  const plan = withUnusedInputs(
+  const unitPlan = withUnusedInputs(
     deployer === undefined ? sessionPlan : { ...sessionPlan, unit: { ...sessionPlan.unit, deployer, source } },
     renderedUnit,
     inputs.filter(({ path }) => !unchangedPaths.has(path)),
   );
+  const printsLines = listFindings([unitPlan]).length > 0 || unitPlan.rewrites?.length || unitPlan.recipe;
+  const plan = printsLines ? { ...unitPlan, renderedSettings: listRenderedSettings(renderedUnit) } : unitPlan;
   const unitWithSelectedObjects = {
     ...renderedUnit,
     rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter(isSelectedObject) },
@@ -397,7 +400,7 @@ async function planUnrenderableUnit(
       gaps,
       leftOut,
       unrenderedUnit: renderedUnit.unit,
-      texts: createSourceTexts(textsByPath, plan.objects),
+      texts: createSourceTexts(textsByPath),
     },
     childUnits,
   };

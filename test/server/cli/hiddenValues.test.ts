@@ -106,7 +106,7 @@ test("a code frame hides the secrets around its finding", async () => {
     "  a: b # @ci\n",
   );
   expect(output).toMatch(/token: •{9}\n.*port: 80\n/);
-  expect(output).toMatch(/url: db:\/\/•+@db/);
+  expect(output).toMatch(/url: db:\/\/a:•{6}@db/);
   expect(output).not.toMatch(/swordfish|sesame/);
 });
 

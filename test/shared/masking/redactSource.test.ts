@@ -24,7 +24,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: shop • •••••••
-  labels: •app: •••• •••••
+  labels: {app: •••• ••••}
   annotations:
     helm.sh/hook: pre-install
     note: •••••••
@@ -46,7 +46,7 @@ test("other documents are unchanged, even next to a Secret", () => {
   expect(redactSecrets(broken)).toBe(broken);
   const secret = "---\nkind: Secret\napiVersion: v1\nmetadata: {name: b}\ndata: {a: aHVudGVyMg==}\n";
   expect(redactSecrets(other + secret)).toBe(
-    `${other}---\nkind: Secret\napiVersion: v1\nmetadata: •name: b•\ndata: •a: •••••••••••••\n`,
+    `${other}---\nkind: Secret\napiVersion: v1\nmetadata: {name: b}\ndata: {a: ••••••••••••}\n`,
   );
 });
 

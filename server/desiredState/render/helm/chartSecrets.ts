@@ -10,6 +10,7 @@ import { maskText } from "../../../../shared/masking/tokens.ts";
 import { encodeBase64 } from "../../../../shared/util/encoding.ts";
 import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import type { RenderedObject } from "../model.ts";
+import { isInChartFile } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 import { type FlagAssignment, listFlagAssignments, readAssignmentKey } from "./valueFlags.ts";
 
@@ -29,6 +30,15 @@ export function findChartSecrets(
     objects.map(({ value }) => value),
     hashWithProcessKey,
   );
+}
+
+const secretKindPattern = /\bkind["']?: *["']?\w{0,20}Secret\b/;
+
+/** Lists the values in the user's files. A Secret that is switched off, or is a hook, counts although it is no object. */
+export function listValuesWithoutSecret({ templates, layers }: HelmInputs): readonly Value[] {
+  if ([...templates.values()].some((template) => isInChartFile(template, secretKindPattern))) return [];
+  const ownLayers = layers.filter(({ file, scope }) => file !== "" && scope?.isReadOnly !== true);
+  return ownLayers.flatMap((layer) => layer.documents().map(({ value }) => value));
 }
 
 /** Finds the stored credentials that objects other than Secrets keep from the last release. */

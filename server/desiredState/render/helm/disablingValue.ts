@@ -12,11 +12,8 @@ import type { Release } from "./release.ts";
 type TextsByFile = ReadonlyMap<string, string>;
 
 export interface DisablingChartValue extends FileRange {
-  /**
-   * `empty` if Helm treats the value as false, and otherwise `set`. The value itself is not recorded, since it may be
-   * secret: for the condition `if not .Values.password`, it is the password.
-   */
-  readonly causeValue: "empty" | "set";
+  /** The value itself is not recorded, since it may be secret: for `if not .Values.password`, it is the password. */
+  readonly isAtChartValue: true;
 }
 
 /**
@@ -60,7 +57,6 @@ export function createDisablingValueFinder(
       return undefined;
     return {
       ...locateKey(effectiveValue),
-      causeValue: isTruthy(effectiveValue.value) ? "set" : "empty",
       isOverride,
     } as const;
   }
@@ -97,7 +93,7 @@ export function createDisablingValueFinder(
     );
     return bestCause === undefined || isTied
       ? undefined
-      : { file: bestCause.file, range: bestCause.range, causeValue: bestCause.causeValue };
+      : { file: bestCause.file, range: bestCause.range, isAtChartValue: true };
   };
 }
 

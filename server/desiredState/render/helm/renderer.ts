@@ -14,7 +14,7 @@ import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
 import { createChartReader, getChartFileText, isInChartFile } from "./chartFiles.ts";
-import { findChartSecrets } from "./chartSecrets.ts";
+import { findChartSecrets, listValuesWithoutSecret } from "./chartSecrets.ts";
 import { readChartMetadata } from "./dependencies.ts";
 import { runDraft } from "./drafts.ts";
 import { throwDuplicateKeyError } from "./duplicateKey.ts";
@@ -217,6 +217,7 @@ export function createChartRenderer(): ChartRenderer {
         ...(needsFlags && { neededFlags: { values: valueFlags, keepsStoredValues: needsReuseFlag } }),
         ...storedValuesFacts,
         ...(layers.some(({ hasCredentials }) => hasCredentials) && { hasStoredCredentials: true }),
+        listValuesWithoutSecret: () => listValuesWithoutSecret(inputs),
         listFieldSwitches: (key, source) => listFieldSwitches(loadedInputs, key, source),
         readPrintedField: (key, source) => readPrintedField(loadedInputs, key, source),
         probeValues: () => createValuesProbe(inputs, (changes) => runHelm(inputs, changes, options)),

@@ -152,6 +152,9 @@ describe("a change", () => {
       "! Data loss: Apply will delete PersistentVolumeClaim shop/data (its data may go
         too): it is no longer part of Kustomization app
           app/all.yaml:55
+            54 | data:
+          > 55 |   level: info
+               |   ^^^^^^^^^^^
           A document was removed next to this line
           To keep it: undo this, annotate it with "kustomize.toolkit.fluxcd.io/prune:
           disabled", let Flux apply that, then remove it. Flux then no longer updates
@@ -160,8 +163,10 @@ describe("a change", () => {
       ! Apply will delete ConfigMap shop/old: it is no longer part of Kustomization
         app
           app/all.yaml:52
+            51 | metadata:
           > 52 |   name: new
                |   ^^^^
+            53 |   namespace: shop
       - PersistentVolumeClaim data; ConfigMap old: to delete
       ± Job migrate: to delete and create again
       Deployment web · pods restart

@@ -54,16 +54,20 @@ test.each([
 });
 
 test.each([
-  ["if not .Values.password", "password: canary", "set"],
-  ["if not .Values.password", "password:\n  canary", "set"],
-  ["if not .Values.password", "password: 'false'", "set"],
-  ["if .Values.enabled", "enabled: false", "empty"],
-  ["range .Values.disks", "disks: []", "empty"],
-])("under %s, %j is %s", (condition, values, causeValue) => {
+  ["if not .Values.password", "password: canary"],
+  ["if not .Values.password", "password:\n  canary"],
+  ["if not .Values.password", "password: 'false'"],
+  ["if .Values.enabled", "enabled: false"],
+  ["range .Values.disks", "disks: []"],
+])("under %s, %j is the cause, and only its place is recorded", (condition, values) => {
   const files = new Map([
     [path.join(chart, "templates/claim.yaml"), claim(condition)],
     [path.join(chart, "prod.yaml"), values],
   ]);
   const find = createDisablingValueFinder({ chart, values: [path.join(chart, "prod.yaml")], flags: [] }, files);
-  expect(find({ kind: "Claim", name: "data" })).toMatchObject({ causeValue });
+  expect(find({ kind: "Claim", name: "data" })).toEqual({
+    file: path.join(chart, "prod.yaml"),
+    range: { start: 0, end: values.indexOf(":") },
+    isAtChartValue: true,
+  });
 });

@@ -1,0 +1,46 @@
+/** Collects the texts that are known to be settings, so that a file's lines may show them among a chart's values. */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { type KnownSettings, listSettingTexts } from "../../../shared/masking/chartValues.ts";
+import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
+import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
+import { hasSecretKind } from "../../../shared/masking/maskSecret.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
+import { listValueSources } from "../../desiredState/deployers/public.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import type { Plan } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
+
+/** Lists what a rendering has outside its Secrets, and all values of a chart that has no Secret. */
+export function listRenderedSettings({ rendering, unit }: RenderedUnit): ReadonlySet<string> {
+  const objects = rendering.objects.filter(({ value }) => !hasSecretKind(value));
+  // A kept field has the cluster's value, which must not confirm a guess in a values file.
+  const ownObjects = objects.flatMap(({ value, keptFields = [] }) => (keptFields.length > 0 ? [] : [value]));
+  const hasSecret =
+    objects.length < rendering.objects.length || listValueSources(unit.deployer).some(({ kind }) => kind === "Secret");
+  const values = hasSecret ? [] : (rendering.listValuesWithoutSecret?.() ?? []);
+  const hiddenTexts = new Set(collectSecrets(ownObjects).map(({ text }) => text));
+  const texts = listSettingTexts([...ownObjects, ...values].map(mask));
+  return new Set([...texts].filter((text) => !hiddenTexts.has(text)));
+}
+
+export function collectSettings({ unit, objects, renderedSettings = new Set() }: Plan): KnownSettings {
+  return {
+    texts: new Set([...renderedSettings, ...listSettingTexts(objects.flatMap(listQuotedValues))]),
+    readsConfigMaps: listValueSources(unit.deployer).some(({ kind }) => kind === "ConfigMap"),
+  };
+}
+
+/** A finding quotes its field, also one among the values that a HelmRelease passes on. */
+function listQuotedValues({ findings, secrets }: PlannedObject): readonly Value[] {
+  const { written, type } = secrets?.versions ?? {};
+  if (written === undefined || type === undefined || hasSecretKind(written)) return [];
+  const paths = findings.flatMap(({ path, fields = [path] }) => fields).filter((path) => path.length > 0);
+  const masked = paths.length === 0 ? null : mask(written);
+  return paths.map((path) => valueAtPath(masked, path, type) ?? null);
+}
+
+function mask(value: Value): Value {
+  return maskLikelySecrets(value, [], hashWithProcessKey);
+}
