@@ -4,7 +4,7 @@
  * Instead, such a value is shown only if it is a switch, or if a rendering shows that it is a setting.
  */
 
-import { isList, isMap, stringAt, type Value } from "../fieldpath/value.ts";
+import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { DocumentSyntaxTrees } from "../manifest/documents.ts";
 import { kustomizationNames } from "../manifest/kustomizationNames.ts";
 import { type Range, shiftRange } from "../manifest/model.ts";
@@ -132,8 +132,7 @@ export function listSettingTexts(maskedValues: readonly Value[]): ReadonlySet<st
   function visit(value: Value): void {
     if (isList(value)) value.forEach(visit);
     else if (!isMap(value)) scalars.add(String(value));
-    else if (stringAt(value, "kind") !== "CustomResourceDefinition" || !value.has("apiVersion"))
-      for (const [key, child] of value) if (!valuesKeyPattern.test(key)) visit(child);
+    else for (const [key, child] of value) if (!valuesKeyPattern.test(key)) visit(child);
   }
   visit(maskedValues);
   return new Set([...scalars].flatMap(listParts));

@@ -7,6 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeAll, describe, expect, inject, test, vi } from "vitest";
+import type { CodeAction } from "vscode-languageserver";
 import { commands } from "../../server/cli/commands/index.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import type { FieldParams } from "../../shared/protocol/review.ts";
@@ -179,13 +180,13 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
     const dryRuns = await Promise.all(
       atObjects.map(async (at) => ({ ...at, agreed: (await send("fieldOwnership/verifyPlan", at)).plan })),
     );
-    const fixes = await Promise.all(
-      diagnostics.map(async (one) => {
-        const params = { textDocument, range: one.range, context: { diagnostics: [one] } };
-        const actions: readonly { title: string }[] = await send("textDocument/codeAction", params);
-        return actions.slice(0, 2).map(({ title }) => ({ uri, position: one.range.start, title }));
-      }),
-    );
+    const atFindings = diagnostics.map((one) => ({ textDocument, range: one.range, context: { diagnostics: [one] } }));
+    const fixes: object[] = [];
+    for (const params of atFindings) {
+      const actions: readonly CodeAction[] = await send("textDocument/codeAction", params);
+      expect.soft(listLeaks(JSON.stringify(actions)), "textDocument/codeAction").toEqual([]);
+      fixes.push(...actions.flatMap(({ title, edit }) => (edit ? { uri, position: params.range.start, title } : [])));
+    }
     // The edit is declined, so that every fix is tried on the same text.
     const offeredEdits: unknown[] = [];
     editor.connection.onRequest("workspace/applyEdit", (edit: unknown) => {
@@ -199,11 +200,8 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
       "textDocument/hover": atFields,
       "textDocument/definition": atFields,
       "textDocument/references": atFields.map((at) => ({ ...at, context: { includeDeclaration: true } })),
-      "textDocument/codeAction": diagnostics.map((one) => ({
-        textDocument,
-        range: one.range,
-        context: { diagnostics: [one] },
-      })),
+      // Its answers were searched above, for the fixes that they offer.
+      "textDocument/codeAction": [],
       "fieldOwnership/menu": atObjects,
       "fieldOwnership/liveObject": atObjects.flatMap((at) => [
         at,
@@ -244,7 +242,7 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
         { uri: "object:config", type: "cm", name: "config", namespace },
       ],
       "fieldOwnership/explainError": [{ text: applyError, uris: [uri] }],
-      "fieldOwnership/applyFix": fixes.flat(),
+      "fieldOwnership/applyFix": fixes,
       "fieldOwnership/helmReleases": [{ uri }],
       "fieldOwnership/target": [{ uri }],
       "fieldOwnership/pastedCommand": [
@@ -262,7 +260,7 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
         const answer = JSON.stringify(await send(request, params), (_, value) => (value === manifest ? "" : value));
         expect.soft(listLeaks(answer ?? ""), request).toEqual([]);
       }
-    expect(offeredEdits).not.toEqual([]);
+    expect(offeredEdits).toHaveLength(fixes.length);
     expect(listLeaks(JSON.stringify(offeredEdits), textsOutsideFiles)).toEqual([]);
     expect(listLeaks(JSON.stringify([...editor.statuses]))).toEqual([]);
     expect(listWrittenLeaks(root)).toEqual([]);

@@ -1,6 +1,6 @@
 /** Collects the texts that are known to be settings, so that a file's lines may show them among a chart's values. */
 
-import type { Value } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { type KnownSettings, listSettingTexts } from "../../../shared/masking/chartValues.ts";
 import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
 import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
@@ -16,7 +16,10 @@ import type { PlannedObject } from "../types/plannedObject.ts";
 export function listRenderedSettings({ rendering, unit }: RenderedUnit): ReadonlySet<string> {
   const objects = rendering.objects.filter(({ value }) => !hasSecretKind(value));
   // A kept field has the cluster's value, which must not confirm a guess in a values file.
-  const ownObjects = objects.flatMap(({ value, keptFields = [] }) => (keptFields.length > 0 ? [] : [value]));
+  // A CRD's schema has thousands of texts, and no setting.
+  const ownObjects = objects.flatMap(({ value, keptFields = [] }) =>
+    keptFields.length > 0 || stringAt(value, "kind") === "CustomResourceDefinition" ? [] : [value],
+  );
   const hasSecret =
     objects.length < rendering.objects.length || listValueSources(unit.deployer).some(({ kind }) => kind === "Secret");
   const values = hasSecret ? [] : (rendering.listValuesWithoutSecret?.() ?? []);

@@ -283,10 +283,12 @@ describe("a chart", () => {
     expect(await listBlamedLines(tree, change)).toEqual(["app.yaml:15"]);
   });
 
-  test("the only changed value is blamed, and no value is shown", async () => {
+  test("the only changed value is blamed, and shown only because the rendering has it", async () => {
     const { stdout } = await checkAfter(tree, { "app.yaml": ["PersistentVolumeClaim", "Hunter2"] }, againstBase);
     expect(stdout).toMatch(/Data loss.*\n +app\.yaml:18\n/);
-    expect(stdout).not.toMatch(/hunter2|kind: Hunter2/);
+    expect(stdout).toMatch(/token: •{7}\n.*kind: Hunter2\n/);
+    expect(stdout).toContain("+ Hunter2 wiki/wiki-data");
+    expect(stdout).not.toContain("hunter2");
   });
 
   test("of two changed values, none is blamed", async () => {
