@@ -117,7 +117,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
       // Restoring a value increments `generation`, which the patch of the owners tests. So that patch comes first.
       const differences = [
         ...stillShared.map((fields) => toSharingDifference(fields, namesObjects)),
-        ...unmet.map((choice) => toReviewDifference(choice, namesObjects)),
+        ...unmet.map((choice) => toReviewDifference(choice, removal.secrets, namesObjects)),
       ];
       return { progress, differences };
     }

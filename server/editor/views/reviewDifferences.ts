@@ -3,7 +3,7 @@
 import { equalPaths, type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { isMultiLineText } from "../../../shared/hunks/lines.ts";
-import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
+import type { UnitSecrets } from "../../../shared/masking/hiddenValues.ts";
 import { containsMaskToken } from "../../../shared/masking/tokens.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { holdsPrivateValue, isLiveValueMarked } from "../../../shared/ownership/prediction/valueMarks.ts";
@@ -18,17 +18,17 @@ import {
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import type { ReviewDifference } from "../../../shared/protocol/review.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import { decideSnapshotMasking } from "../../applyPlan/masking/public.ts";
 import { listRestoringOperations } from "../../checks/resolutions/public.ts";
 import { planFreeing } from "../../checks/rules/public.ts";
-import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { UnmetChoice } from "../store/chosenValues.ts";
 import type { SharedFields } from "../store/freedFields.ts";
 
 /** `namesObject` is set if the review covers several objects. */
-export function toReviewDifference(unmet: UnmetChoice, namesObject: boolean): ReviewDifference {
+export function toReviewDifference(unmet: UnmetChoice, secrets: UnitSecrets, namesObject: boolean): ReviewDifference {
   const { current, path, writers } = unmet;
   const name = nameFields(current, [path], namesObject);
-  const isSecret = mayBeSecret(unmet);
+  const isSecret = mayBeSecret(unmet, secrets);
   const text = toSanitizedLine(`${name} ${describeValues(unmet, isSecret)}`);
   // Another manager's value is newer than the choice, so it may well be the right one.
   if (writers.length > 0) return { text, note: toSanitizedLine(`Set by ${formatOwnerNames(current, writers)} since`) };
@@ -54,10 +54,13 @@ function nameFields({ object }: Snapshot, paths: readonly FieldPath[], namesObje
   return namesObject ? `${names} of ${object.kind} ${object.name}` : names;
 }
 
-function mayBeSecret({ reviewed, current, path, value, liveValue, isKept }: UnmetChoice): boolean {
+function mayBeSecret(
+  { reviewed, current, path, value, liveValue, isKept }: UnmetChoice,
+  secrets: UnitSecrets,
+): boolean {
+  const { live } = decideSnapshotMasking(current, secrets);
   const looksSecret = (each: Value | undefined): boolean =>
-    each !== undefined &&
-    (containsMaskToken(maskLikelySecrets(each, path, hashWithProcessKey)) || holdsPrivateValue(current, each));
+    each !== undefined && (containsMaskToken(live.mask(each, path)) || holdsPrivateValue(current, each));
   return (
     [value, liveValue].some(looksSecret) ||
     isLiveValueMarked(current, path) ||

@@ -159,3 +159,23 @@ test.each([
   const { differences = [] } = await waitFor("differs");
   expect(differences.flatMap(Object.values).join(" ")).toMatch(expected);
 });
+
+test("a deleted value is hidden if a Secret of the file has it", async () => {
+  const secret =
+    "apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\n  namespace: shop\ndata:\n  a: Y29ycmVjdGhvcnNl\n";
+  const text =
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n  namespace: shop\ndata:\n  a: b\n  conn: mine\n";
+  const cluster = startWatchedCluster();
+  for (const one of [secret, text]) cluster.apply(one, appliers.clientSide);
+  cluster.write("web", "tuner", ({ data }) => void Object.assign(data, { conn: "correcthorse" }));
+  const { waitFor } = await acceptReview(cluster, `${text}---\n${secret}`, {
+    "ConfigMap/shop/web:.data.conn": "leave",
+  });
+  cluster.apply(text.replace("  conn: mine\n", ""), appliers.clientSide);
+  expect((await waitFor("differs")).differences).toEqual([
+    {
+      text: expect.stringMatching(/is gone, and you chose to keep it$/),
+      note: expect.stringContaining("may be secret"),
+    },
+  ]);
+});
