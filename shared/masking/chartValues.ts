@@ -69,11 +69,11 @@ export function findPossibleSecretValues(
       return findInLines(text.slice(start, end), isValue, isSetting).map((range) => shiftRange(range, start));
     }
     if (node.kind === "list") return node.entries.flatMap(({ value }) => findInNode(value, isValue));
-    const hasValue = node.entries.some(({ key }) => getText(key) === "value");
+    const hasLabels = node.entries.some(({ key }) => ["value", "op"].includes(getText(key) ?? ""));
     const isPatchOfValues = /\/(?:values|helm|substitute)/.test(findText(node, "path") ?? "");
     return node.entries.flatMap(({ key, value }) => {
       const keyText = getText(key) ?? "";
-      if (labelKeys.includes(keyText) && (hasValue || findText(node, "op") !== undefined)) return [];
+      if (labelKeys.includes(keyText) && hasLabels) return [];
       // The texts in a list of `values` name files, or are those of a label selector.
       if (!isValue && keyText === "values" && value.kind === "list")
         return value.entries.flatMap(({ value: item }) => (item.kind === "scalar" ? [] : findInNode(item, true)));

@@ -39,7 +39,7 @@ export function findSecretData(text: string): readonly Range[] {
     const key = isInBlock ? null : keyPattern.exec(line);
     if (!isInBlock) blockStart = key === null ? undefined : contentStart;
     // A template may keep a password in a variable.
-    const assignment = blockStart === undefined ? /\$\w{1,100} :?= (?=.*["`])/.exec(line) : null;
+    const assignment = blockStart === undefined && /["`]/.test(line) ? /\$\w{1,100} :?= /.exec(line) : null;
     if (assignment !== null)
       return { start: offset + assignment.index + assignment[0].length, end: offset + line.length };
     const start = key === null ? valueStart : key.index + key[0].length;
