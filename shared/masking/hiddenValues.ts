@@ -23,6 +23,7 @@ import {
 import type { Range } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { encodeBase64 } from "../util/encoding.ts";
+import type { KnownSettings } from "./chartValues.ts";
 import { replaceFormerSecrets } from "./formerSecrets.ts";
 import { judgePath, mapTexts, maskLikelySecrets } from "./likelySecrets.ts";
 import { hasSecretKind } from "./maskSecret.ts";
@@ -55,17 +56,26 @@ export interface MaskingOptions {
   readonly showsHidden?: true | undefined;
 }
 
+export interface LiveMaskingOptions extends MaskingOptions {
+  /** The values of the Secrets beside the objects. */
+  readonly secrets: Secrets;
+}
+
 interface HiderOptions extends MaskingOptions {
   /** These are no secret although a Secret has them too, such as the name of a Service. */
   readonly publicTexts?: ReadonlySet<string>;
   /** Finds the secrets of other objects. */
   readonly alsoHidden?: SecretSearch | undefined;
+  /** Without them, no value of a chart is known to stay out of its Secrets. */
+  readonly settings?: KnownSettings | undefined;
 }
 
 /** Hides the values of one side. `path` leads from the object to the value. */
 export interface ValueHider {
   /** Finds the secrets that are hidden wherever they occur. */
   readonly search: SecretSearch;
+  /** Tells which of a chart's values the text of a file may show. */
+  readonly settings: KnownSettings;
   /** Replaces what is hidden with tokens. `alsoHidden` finds further texts. Returns the same instance if nothing is. */
   mask(value: Value, path: FieldPath, alsoHidden?: SecretSearch): Value;
   /** Lists the texts that `mask` hides, and the secrets within them. */
@@ -152,19 +162,27 @@ export function decideMasking(
   };
 }
 
-/** The decision for objects of the cluster that are shown without any file. `stored` are their releases' secrets. */
+/**
+ * The decision for objects of the cluster that are shown without any file. `stored` are the secrets of their releases
+ * and namespaces.
+ */
 export function decideLiveMasking(
   objects: readonly (Value | undefined)[],
   digest: KeyedHashFunction,
   { stored = [], ...options }: Omit<HiderOptions, "publicTexts"> & { readonly stored?: Secrets } = {},
 ): ValueHider {
-  const publicTexts = new Set(objects.flatMap((object) => stringAt(object, "metadata", "name") ?? []));
+  const publicTexts = new Set(objects.flatMap(listLiveNames));
   const secrets = objects.flatMap((object) => collectSecrets(object));
   return createHider([...secrets, ...stored], digest, { ...options, publicTexts });
 }
 
+/** The name and the namespace of a live object are public, even if a Secret has them too. */
+export function listLiveNames(object: Value | undefined): readonly string[] {
+  return ["name", "namespace"].flatMap((key) => stringAt(object, "metadata", key) ?? []);
+}
+
 function createHider(secrets: Secrets, digest: KeyedHashFunction, options: HiderOptions): ValueHider {
-  const { showsHidden = false, publicTexts } = options;
+  const { showsHidden = false, publicTexts, settings = { texts: new Set(), readsConfigMaps: false } } = options;
   const certainSecrets = secrets.filter(({ isSuspected }) => !isSuspected);
   const search = createSearch(showsHidden ? certainSecrets : secrets, digest, publicTexts);
   const certainTexts = new Set(certainSecrets.map(({ text }) => text));
@@ -183,6 +201,7 @@ function createHider(secrets: Secrets, digest: KeyedHashFunction, options: Hider
   ];
   return {
     search,
+    settings,
     hides,
     isCertain,
     mask: (value, path, alsoHidden) =>

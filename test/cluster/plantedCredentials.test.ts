@@ -7,6 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeAll, describe, expect, inject, test, vi } from "vitest";
+import type { CodeAction } from "vscode-languageserver";
 import { commands } from "../../server/cli/commands/index.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import type { FieldParams } from "../../shared/protocol/review.ts";
@@ -51,6 +52,8 @@ function listWrittenLeaks(root: string): readonly string[] {
 function listArgumentsByCommand({ inputs, namespace }: PlantedDeployment): Readonly<Record<string, readonly string[]>> {
   const unit = `${inputs} -n ${namespace}`;
   const objects = `secret/db configmap/config deployment/web -n ${namespace}`;
+  // The ConfigMap repeats the Secret's value under a harmless name, and does not refer to the Secret.
+  const withoutSecret = `configmap/config -n ${namespace}`;
   const choices = ["take-theirs", "merge", "keep-mine"];
   return {
     check: [unit, `${unit} --verbose --verify`],
@@ -61,14 +64,17 @@ function listArgumentsByCommand({ inputs, namespace }: PlantedDeployment): Reado
       ...choices.map((intent) => `${unit} --choose-all kubectl-edit=${intent} --write`),
     ],
     fix: [`${unit} --keep-live --write`, `${unit} --unowned --write`, `${unit} --write`],
-    blame: [objects],
+    blame: [objects, withoutSecret, `${withoutSecret} --read-release=false`, `configmaps -n ${namespace}`],
     audit: [`secrets,configmaps,deployments -n ${namespace}`],
     explain: [unit],
     migrate: [unit.replace(" --server-side=false", ""), `${unit.replace("=false", "")} --retire kubectl-edit`],
     "explain-write": [
       `deployment/web -n ${namespace} -p {"metadata":{"labels":{"token":"${plantByName(marks.files, 1)}"}}}`,
+      `${withoutSecret} -p {"data":{"note":"new"}}`,
     ],
-    extract: ["kubectl-edit", "ci", "helm"].map((manager) => `${objects} --field-manager ${manager}`),
+    extract: ["kubectl-edit", "ci", "helm"].flatMap((manager) =>
+      [objects, withoutSecret].map((names) => `${names} --field-manager ${manager}`),
+    ),
     save: [unit, `${unit} --to saved.json`],
     completion: ["bash"],
     // Its requests are searched below.
@@ -174,6 +180,19 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
     const dryRuns = await Promise.all(
       atObjects.map(async (at) => ({ ...at, agreed: (await send("fieldOwnership/verifyPlan", at)).plan })),
     );
+    const atFindings = diagnostics.map((one) => ({ textDocument, range: one.range, context: { diagnostics: [one] } }));
+    const fixes: object[] = [];
+    for (const params of atFindings) {
+      const actions: readonly CodeAction[] = await send("textDocument/codeAction", params);
+      expect.soft(listLeaks(JSON.stringify(actions)), "textDocument/codeAction").toEqual([]);
+      fixes.push(...actions.flatMap(({ title, edit }) => (edit ? { uri, position: params.range.start, title } : [])));
+    }
+    // The edit is declined, so that every fix is tried on the same text.
+    const offeredEdits: unknown[] = [];
+    editor.connection.onRequest("workspace/applyEdit", (edit: unknown) => {
+      offeredEdits.push(edit);
+      return { applied: false };
+    });
     const paramsByMethod: Readonly<Record<string, readonly unknown[]>> = {
       "textDocument/diagnostic": [{ textDocument }],
       "textDocument/codeLens": [{ textDocument }],
@@ -181,11 +200,8 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
       "textDocument/hover": atFields,
       "textDocument/definition": atFields,
       "textDocument/references": atFields.map((at) => ({ ...at, context: { includeDeclaration: true } })),
-      "textDocument/codeAction": diagnostics.map((one) => ({
-        textDocument,
-        range: one.range,
-        context: { diagnostics: [one] },
-      })),
+      // Its answers were searched above, for the fixes that they offer.
+      "textDocument/codeAction": [],
       "fieldOwnership/menu": atObjects,
       "fieldOwnership/liveObject": atObjects.flatMap((at) => [
         at,
@@ -221,9 +237,12 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
       "fieldOwnership/preview": [{ uri }, ...targets],
       "fieldOwnership/managerTree": targets,
       "fieldOwnership/plannedLiveObject": targets,
-      "fieldOwnership/namedObject": [{ uri: "object:web", type: "deploy", name: "web", namespace }],
+      "fieldOwnership/namedObject": [
+        { uri: "object:web", type: "deploy", name: "web", namespace },
+        { uri: "object:config", type: "cm", name: "config", namespace },
+      ],
       "fieldOwnership/explainError": [{ text: applyError, uris: [uri] }],
-      "fieldOwnership/applyFix": atObjects.map((at) => ({ ...at, title: "No such fix" })),
+      "fieldOwnership/applyFix": fixes,
       "fieldOwnership/helmReleases": [{ uri }],
       "fieldOwnership/target": [{ uri }],
       "fieldOwnership/pastedCommand": [
@@ -233,12 +252,16 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
       "fieldOwnership/alive": [{}],
     };
     expect(Object.keys(paramsByMethod)).toEqual(expect.arrayContaining([...(await listOwnRequests())]));
+    for (const capability of Object.keys(editor.initialized.capabilities).filter((name) => name.endsWith("Provider")))
+      expect(Object.keys(paramsByMethod)).toContain(`textDocument/${capability.replace("Provider", "")}`);
     for (const [request, allParams] of Object.entries(paramsByMethod))
       for (const params of allParams) {
         // An edit comes with the text that it applies to, which the client has anyway.
         const answer = JSON.stringify(await send(request, params), (_, value) => (value === manifest ? "" : value));
         expect.soft(listLeaks(answer ?? ""), request).toEqual([]);
       }
+    expect(offeredEdits).toHaveLength(fixes.length);
+    expect(listLeaks(JSON.stringify(offeredEdits), textsOutsideFiles)).toEqual([]);
     expect(listLeaks(JSON.stringify([...editor.statuses]))).toEqual([]);
     expect(listWrittenLeaks(root)).toEqual([]);
   });
