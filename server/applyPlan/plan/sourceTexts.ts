@@ -6,12 +6,8 @@
 import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import type { SourceTexts } from "../types/plan.ts";
-import type { PlannedObject } from "../types/plannedObject.ts";
 
-export function createSourceTexts(
-  texts: ReadonlyMap<string, string>,
-  _objects?: readonly PlannedObject[],
-): SourceTexts {
+export function createSourceTexts(texts: ReadonlyMap<string, string>): SourceTexts {
   const linesByFile = new Map<string, LineIndex>();
   return {
     files: [...texts.keys()],

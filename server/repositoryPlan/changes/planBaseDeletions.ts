@@ -98,10 +98,9 @@ export function createBaseDeletions(sides: Sides, changes: UnitChanges, isSimula
   ): PredictedUnit | undefined {
     const objects = rows.filter(isDeleted).map((row) => planBaseRow(row, location));
     const unknownDeletions = planUnknownRows(rows, (row) => planBaseRow(row, location));
-    const entries = [...objects, ...unknownDeletions.map(({ planned }) => planned)];
-    if (entries.length === 0) return undefined;
+    if (objects.length + unknownDeletions.length === 0) return undefined;
     const unit: ApplyUnit = { id, name, tool, source: { kind: "files", files: [location.file] }, declaredAt: location };
-    const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]), entries);
+    const texts = createSourceTexts(new Map([[location.file, head.inputTexts.get(location.file) ?? ""]]));
     return { ...assemblePlan(unit, []), objects, unknownDeletions, texts };
   }
 
