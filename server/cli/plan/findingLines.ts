@@ -4,7 +4,7 @@ import {
   type FindingVerdict,
   verdictsOfFailures,
 } from "../../../shared/ownership/model/finding.ts";
-import { capitalize, formatList } from "../../../shared/util/text.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { type FindingOccurrence, losesData } from "../../applyPlan/plan/public.ts";
 import { describeAuthor } from "../../applyPlan/queries/public.ts";
 import type { Plan, PlanFinding } from "../../applyPlan/types/public.ts";
@@ -151,7 +151,7 @@ function formatAdvice(
     ];
   const describeNote = (note: (typeof related)[number]): string => {
     const place = locate(plan, note, layout);
-    return place === locate(plan, finding, layout) ? capitalize(note.message) : `${place}: ${note.message}`;
+    return place === locate(plan, finding, layout) ? note.message : `${place}: ${note.message}`;
   };
   const listedNotes = layout.isVerbose ? related : related.slice(0, maxListedPlaces);
   const omittedCount = related.length - listedNotes.length;

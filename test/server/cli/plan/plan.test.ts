@@ -155,7 +155,7 @@ describe("a change", () => {
             54 | data:
           > 55 |   level: info
                |   ^^^^^^^^^^^
-          A document was removed next to this line
+          a document was removed next to this line
           To keep it: undo this, annotate it with "kustomize.toolkit.fluxcd.io/prune:
           disabled", let Flux apply that, then remove it. Flux then no longer updates
           it
