@@ -35,7 +35,7 @@ export interface EditEvidence {
 }
 
 /** One definition of an object on both sides. */
-export interface Edit {
+export interface EditedDefinition {
   readonly before: ObjectVersion | undefined;
   readonly after: ObjectVersion;
 }
@@ -55,10 +55,10 @@ export type EditOutcome =
    * No prediction shows the edit, so its renderings do. `unknown`: the prediction shows no effect, and that is in doubt.
    * `not-checked`: the object has a gap already.
    */
-  | { readonly kind: "updated" | "edited-hook" | "unknown" | "not-checked"; readonly edit: Edit };
+  | { readonly kind: "updated" | "edited-hook" | "unknown" | "not-checked"; readonly edit: EditedDefinition };
 
 /** An edited definition that has no entry in the plan. `idle-hook` and `crd`: this operation does not send it. */
-export interface UnsentEdit extends Edit {
+export interface UnsentEdit extends EditedDefinition {
   readonly outcome: "idle-hook" | "crd" | "unknown";
 }
 
@@ -100,7 +100,7 @@ export async function decideEdits(plan: Plan, versions: ObjectVersions, evidence
     return cause === undefined ? { kind: "unexplained" } : { kind: "caused-elsewhere", cause };
   }
 
-  async function decideEdited(planned: PlannedObject, edit: Edit): Promise<EditOutcome> {
+  async function decideEdited(planned: PlannedObject, edit: EditedDefinition): Promise<EditOutcome> {
     const { action, states, object, schemaSource } = planned;
     const { before, after } = edit;
     if (action === "notChecked" && states?.after === undefined) return { kind: "not-checked", edit };

@@ -15,8 +15,8 @@ import {
 import { withNote } from "../ordering/model.ts";
 import {
   decideEdits,
-  type Edit,
   type EditEvidence,
+  type EditedDefinition,
   type EditOutcome,
   type EditTable,
   type UnsentEdit,
@@ -68,7 +68,7 @@ function planOutcome(
   outcome: EditOutcome | undefined,
   request: DiffRequest,
 ): PlannedObject {
-  const show = ({ before, after }: Edit, changes: Partial<PlannedObject>): PlannedObject =>
+  const show = ({ before, after }: EditedDefinition, changes: Partial<PlannedObject>): PlannedObject =>
     withRenderedDiff({ ...planned, ...changes }, before, after, request);
   const notChecked = { action: "notChecked", verdict: "undecided" } as const;
   switch (outcome?.kind) {
@@ -94,7 +94,7 @@ function planOutcome(
 }
 
 /** Returns the fields that make a new or edited hook count as a change. */
-function countHook({ decision }: Plan, planned: PlannedObject, { before }: Edit): Partial<PlannedObject> {
+function countHook({ decision }: Plan, planned: PlannedObject, { before }: EditedDefinition): Partial<PlannedObject> {
   const { hook, action, timing } = planned;
   if (hook?.isCounted || action === "notChecked") return {};
   const waits = startsNothing(decision) && timing?.when !== "later";
@@ -105,7 +105,7 @@ function countHook({ decision }: Plan, planned: PlannedObject, { before }: Edit)
   };
 }
 
-function planUnsentEdit({ unit }: Plan, { before, after }: Edit, request: DiffRequest): PlannedObject {
+function planUnsentEdit({ unit }: Plan, { before, after }: EditedDefinition, request: DiffRequest): PlannedObject {
   const location = locateFileStart(after.file ?? unit.declaredAt.file);
   const planned = { object: after.key, action: "notChecked", notChecked: unpredictedEdit, findings: [] } as const;
   return withRenderedDiff({ ...planned, ...location }, before, after, request);

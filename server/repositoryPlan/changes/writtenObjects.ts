@@ -167,10 +167,11 @@ export async function listWrittenObjects(
 
   async function readTemplates(chart: string): Promise<readonly WrittenObject[]> {
     const objects: WrittenObject[] = [];
-    for (const file of await listFiles(path.join(chart, "templates"), true))
-      for (const object of readObjects(withoutActions((await readText(file)) ?? ""), file))
-        objects.push({ ...object, isTemplate: true });
-    return objects;
+    for (const file of await listFiles(path.join(chart, "templates"), true)) {
+      const text = await readText(file);
+      if (text !== undefined) objects.push(...readObjects(withoutActions(text), file));
+    }
+    return objects.map((object) => ({ ...object, isTemplate: true }));
   }
 
   const { source, declaration, deployer } = unit;

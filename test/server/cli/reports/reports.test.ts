@@ -136,7 +136,7 @@ describe("the plan", () => {
           > 2 | spec: {replicas: 2}
               |        ^^^^^^^^
             3 | apiVersion: apps/v1
-          The anchor
+          the anchor
       i Deployment web: assumed to be applied server-side as team-cd (because it set 12 of this file's 13 fields in the cluster)
 
       The apply to shop (as saved) will fail: 1 error.
