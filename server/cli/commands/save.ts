@@ -7,6 +7,7 @@ import { statSync } from "node:fs";
 import path from "node:path";
 import { formatCount } from "../../../shared/util/text.ts";
 import { getNamespace } from "../../applyPlan/liveState/public.ts";
+import { getStoredKey } from "../../applyPlan/plan/public.ts";
 import type { Plan } from "../../applyPlan/types/public.ts";
 import { getErrorCode } from "../../io/files/public.ts";
 import { writeWholeFile } from "../../io/files/writeAtomically.ts";
@@ -95,7 +96,7 @@ async function runSave(options: SaveOptions, environment: CliEnvironment): Promi
 
 /** The saved objects in the namespaces of the inputs. Others, such as a controller's settings, are only consulted. */
 function listPlannedLiveObjects({ objects, items }: SavedCluster, plans: readonly Plan[]): readonly SourcedObject[] {
-  const namespaces = new Set(plans.flatMap((plan) => plan.objects.map(({ object }) => object.namespace)));
+  const namespaces = new Set(plans.flatMap((plan) => plan.objects.map((planned) => getStoredKey(planned).namespace)));
   return [...objects.values()].flatMap((answer) => {
     if (!("item" in answer)) return [];
     const object = items[answer.item] ?? null;

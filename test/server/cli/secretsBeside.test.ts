@@ -56,39 +56,43 @@ const extract = "extract pod/web --field-manager ci";
 const write = 'explain-write pod/web -p {"metadata":{"labels":{"conn":"new"}}}';
 const { root } = folderWith({
   "pod.json": JSON.stringify({ ...pod, metadata: { name: "web", namespace } }),
+  "anywhere.json": JSON.stringify({ ...pod, metadata: { name: "web" } }),
   "dump.json": JSON.stringify({ apiVersion: "v1", kind: "List", items: [pod, secret] }),
 });
 
-describe.each(["blame pod/web", "blame -f pod.json", extract, write, "save -f pod.json"])("%s", (line) => {
-  const run = (client: Cluster, flags = "") => cli(`${line} -n ${namespace}${flags}`, { cwd: root, client });
+describe.each(["blame pod/web", "blame -f pod.json", extract, write, "save -f pod.json", "save -f anywhere.json"])(
+  "%s",
+  (line) => {
+    const run = (client: Cluster, flags = "") => cli(`${line} -n ${namespace}${flags}`, { cwd: root, client });
 
-  test.each([
-    ["may list Secrets", { objects: [fromPlainJson(secret)] }],
-    ["may only get them", denied],
-  ])("hides it if the user %s", async (_, list) => {
-    for (const flags of ["", " --show-hidden"]) {
-      const { stdout, stderr } = await run(createClient(list), flags);
-      expect(stdout).toMatch(/hidden(?:, |:)12/);
-      expect(stdout + stderr).not.toContain(password);
-    }
-  });
+    test.each([
+      ["may list Secrets", { objects: [fromPlainJson(secret)] }],
+      ["may only get them", denied],
+    ])("hides it if the user %s", async (_, list) => {
+      for (const flags of ["", " --show-hidden"]) {
+        const { stdout, stderr } = await run(createClient(list), flags);
+        expect(stdout).toMatch(/hidden(?:, |:)12/);
+        expect(stdout + stderr).not.toContain(password);
+      }
+    });
 
-  test("works as without Secrets if the user may read none", async () => {
-    const refused = await run(createClient(denied, { state: "denied", source, message: "forbidden" }));
-    const { code, stderr } = await run(createClient({ objects: [] }));
-    expect(refused).toMatchObject({ code, stderr, stdout: expect.stringContaining(password) });
-  });
+    test("works as without Secrets if the user may read none", async () => {
+      const refused = await run(createClient(denied, { state: "denied", source, message: "forbidden" }));
+      const { code, stderr } = await run(createClient({ objects: [] }));
+      expect(refused).toMatchObject({ code, stderr, stdout: expect.stringContaining(password) });
+    });
 
-  test.each([
-    ["list", createClient({ problem: password, isUnanswered: true })],
-    ["get", createClient(denied, { state: "slow", source, message: "it took too long" })],
-  ])("prints nothing if the %s of Secrets fails", async (_, client) => {
-    const { code, stdout, stderr } = await run(client);
-    expect({ code, stdout }).toEqual({ code: 3, stdout: "" });
-    expect(stderr).toContain(`the Secrets of namespace ${namespace} could not be read`);
-    expect(stderr).not.toContain(password);
-  });
-});
+    test.each([
+      ["list", createClient({ problem: password, isUnanswered: true })],
+      ["get", createClient(denied, { state: "slow", source, message: "it took too long" })],
+    ])("prints nothing if the %s of Secrets fails", async (_, client) => {
+      const { code, stdout, stderr } = await run(client);
+      expect({ code, stdout }).toEqual({ code: 3, stdout: "" });
+      expect(stderr).toContain(`the Secrets of namespace ${namespace} could not be read`);
+      expect(stderr).not.toContain(password);
+    });
+  },
+);
 
 test.each([
   "blame pod/web --live dump.json",
