@@ -130,7 +130,8 @@ export async function decideEdits(plan: Plan, versions: ObjectVersions, evidence
     const difference = versions.differences.get(id) ?? noDifference;
     const after = difference.after.at(-1);
     const hasHook = entries.some(isSentAnew);
-    const superseded = isSimulated && !hasHook ? decideSuperseded(entries.slice(0, -1), difference) : undefined;
+    const isRedefined = isSimulated && !hasHook && entries.length > 1;
+    const superseded = isRedefined ? decideSuperseded(entries.slice(0, -1), difference) : undefined;
     for (const [index, planned] of entries.entries()) {
       const decide = (): EditOutcome | Promise<EditOutcome> => {
         if (after === undefined) return decideEqual(planned);
