@@ -115,7 +115,7 @@ function renderAnswer(row: ReviewRow, isUndecided: boolean): string {
       }),
     );
   if (obstacles.length > 0) {
-    const fold = { style: "obstacles", key: `obstacles ${id}`, summary: "Not offered" };
+    const fold = { style: "obstacles", key: `obstacles ${id}`, summary: "Why other choices are not offered" };
     parts.push(renderFold({ ...fold, startsOpen: choices.length === 0 }, renderList(obstacles)));
   }
   return `<div class="answer">${parts.join(" ")}</div>`;

@@ -51,7 +51,7 @@ del mark { background: none; }
 .badge { font-weight: 600; color: color-mix(in srgb, var(--accent) 75%, var(--vscode-foreground)); }
 .harm { color: color-mix(in srgb, var(--caution) 55%, var(--vscode-foreground)); }
 .removal-links { display: flex; flex-wrap: wrap; justify-content: space-between; column-gap: 16px; }
-.obstacles[open] { flex-basis: 100%; }
+.obstacles { flex-basis: 100%; }
 
 footer { display: flex; flex: none; flex-direction: column; box-sizing: border-box; max-height: 55%; padding: 8px 14px;
   border-top: 1px solid var(--rule); background: var(--vscode-sideBar-background); }

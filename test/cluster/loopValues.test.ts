@@ -186,7 +186,7 @@ test.each([
   const { stdout } = await run("resolve");
   expect(stdout).toContain(reason);
   expect(stdout).toContain("Edit by hand");
-  expect(stdout).toMatch(/^ +kubectl patch .*50/m);
+  expect((await run("resolve --choose-all kubectl-edit=keep-mine")).stdout).toMatch(/^ +kubectl patch .*50/m);
 });
 
 test("a word that no value feeds is patched, although values print the keys beside it", async () => {

@@ -147,25 +147,25 @@ export function testLazyCode(openShell: ShellOpener): void {
 
 export function testResolveDialogue(openShell: ShellOpener): void {
   const resolveArgs = ["resolve", "-f", "web.yaml", "--server-side"];
-  const choicePrompt = /Choose 1-.*: $/;
+  const choicePrompt = /Choose \[.*: $/;
   const writePrompt = /\[y\/N\]: $/;
 
-  /** Waits for the first question. `theirsKey` is the answer that edits the file. */
-  async function startResolve(): Promise<{ shell: Shell; session: Session; theirsKey: string }> {
+  /** Waits for the first question, whose first choice is Take theirs. */
+  async function startResolve(): Promise<{ shell: Shell; session: Session }> {
     const shell = openShell();
     const session = await startInTerminal(resolveArgs, shell);
-    const [, theirsKey = ""] = await session.waitFor(new RegExp(String.raw`(\d)\) ${takeTheirs}`));
+    await session.waitFor(new RegExp(`t  ${takeTheirs}`));
     await session.waitFor(choicePrompt);
-    return { shell, session, theirsKey };
+    return { shell, session };
   }
 
   test("resolve asks again after a wrong answer, and writes after a valid one", async () => {
-    const { shell, session, theirsKey } = await startResolve();
-    for (const wrongAnswer of ["9", "what?"]) {
+    const { shell, session } = await startResolve();
+    for (const wrongAnswer of ["1", "what?"]) {
       session.type(wrongAnswer + keys.enter);
-      await session.waitFor(/That is not one of the choices\.\nChoose 1-.*: $/);
+      await session.waitFor(/That is not one of the choices\.\nChoose \[.*: $/);
     }
-    session.type(`x${keys.backspace}${theirsKey}${keys.enter}`);
+    session.type(`x${keys.backspace}t${keys.enter}`);
     await session.waitFor(writePrompt);
     session.type(`yse${keys.enter}`);
     await session.waitFor(/Type y or n\.\n.*\[y\/N\]: $/);
@@ -176,9 +176,9 @@ export function testResolveDialogue(openShell: ShellOpener): void {
   });
 
   test("resolve takes the choice that the arrow keys select", async () => {
-    const { shell, session, theirsKey } = await startResolve();
-    session.type(keys.down.repeat(Number(theirsKey) + 1) + keys.up);
-    await session.waitFor(new RegExp(String.raw`❯ \d\) ${takeTheirs}`));
+    const { shell, session } = await startResolve();
+    session.type(keys.down.repeat(2) + keys.up);
+    await session.waitFor(new RegExp(`❯ t  ${takeTheirs}`));
     session.type(keys.enter);
     await session.waitFor(writePrompt);
     session.type(`y${keys.enter}`);
@@ -187,8 +187,8 @@ export function testResolveDialogue(openShell: ShellOpener): void {
   });
 
   test("resolve keeps an answer that is typed ahead", async () => {
-    const { shell, session, theirsKey } = await startResolve();
-    session.type(`${theirsKey}${keys.enter}y${keys.enter}`);
+    const { shell, session } = await startResolve();
+    session.type(`t${keys.enter}y${keys.enter}`);
     expectOutcome(await session.finish(), 0, /\[y\/N\]/);
     expect(readFile(shell, "web.yaml")).toBe(deploymentWithHotfix);
   });
@@ -205,8 +205,8 @@ export function testResolveDialogue(openShell: ShellOpener): void {
 
   /** Presses keys at the question whether to write, and checks that nothing was written. */
   async function refuseToWrite(pressed: string): Promise<Outcome> {
-    const { shell, session, theirsKey } = await startResolve();
-    session.type(theirsKey + keys.enter);
+    const { shell, session } = await startResolve();
+    session.type(`t${keys.enter}`);
     await session.waitFor(writePrompt);
     session.type(pressed);
     const outcome = await session.finish();
@@ -229,7 +229,7 @@ export function testResolveDialogue(openShell: ShellOpener): void {
     session.send("2\ny\n");
     const outcome = await session.finish();
     expectOutcome(outcome, 1, /take-theirs/);
-    expect(outcome.output).not.toContain("Choose 1-");
+    expect(outcome.output).not.toContain("Choose [");
     expect(readFile(shell, "web.yaml")).toBe(deployment);
   });
 }

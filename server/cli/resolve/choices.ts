@@ -67,7 +67,7 @@ export interface ChoiceArgument {
 export const choiceNames: readonly (Intent | typeof removalChoice)[] = [...intents, removalChoice];
 
 /** The name under which a menu lists a resolution, and `--choose` takes it. */
-export function nameChoice({ intent, isRemoval }: Resolution): string {
+export function nameChoice({ intent, isRemoval }: Resolution): Intent | typeof removalChoice {
   return isRemoval ? removalChoice : intent;
 }
 

@@ -74,6 +74,7 @@ function describeOpenField(
   const hasChoices = field.dispute.resolutions.length > 0;
   return [
     ...describeDisputedField(field, partners, options),
+    ...(hasChoices ? [] : describeRestoration(field)),
     ...describeEditByHand(field, "  ", options),
     ...field.dispute.resolutions.flatMap((resolution) =>
       describeResolution(field, resolution, `  [${nameChoice(resolution)}] `, options),

@@ -58,7 +58,6 @@ export function describeDisputedField(
     ]),
     ...sentences.flatMap((sentence) => formatProse("  ", sentence, options)),
     ...linesToCopy.map(sanitizeLine),
-    ...describeRestoration(field),
   ];
 }
 
@@ -78,13 +77,15 @@ export function describeEditByHand(field: DisputedField, lead: string, options: 
 
 /** One choice after its `lead`, with what it causes. */
 export function describeResolution(
-  { finding }: DisputedField,
+  { finding, dispute }: DisputedField,
   resolution: Resolution,
   lead: string,
   options: ResolveTextOptions,
 ): readonly string[] {
   const title = `${composeResolutionTitle(resolution)}${resolution.isRecommended ? " (recommended)" : ""}`;
-  const remarks = listRemarks(finding, resolution).join("; ");
+  const isRestorable = resolution.intent === "keep-mine" && dispute.restoration !== undefined;
+  const restoration = isRestorable ? ["prints a patch that restores their change"] : [];
+  const remarks = [...listRemarks(finding, resolution), ...restoration].join("; ");
   return [
     ...formatProse(lead, title, options),
     ...(remarks === "" ? [] : formatProse(noteIndentation, remarks, options, "dim")),

@@ -71,15 +71,15 @@ describe("without a terminal", () => {
 describe("on a terminal", () => {
   test("Enter takes only a recommendation, b goes back, and the result is confirmed before it is written", async () => {
     const { run, read, text } = setUp(manifest, live);
-    const { code, stdout } = await run("resolve", answering("s", "b", "", "", "1", "y"));
-    expect(stdout).toContain(`1) ${remove} replicas; the live value stays (recommended)`);
+    const { code, stdout } = await run("resolve", answering("s", "b", "", "", "t", "y"));
+    expect(stdout).toContain(`r  ${remove} replicas; the live value stays (recommended)`);
     expect(code).toBe(0);
     expect(read()).toBe(text.replace("  replicas: 2\n", "").replace("app:1", "app:2"));
   });
 
   test("a wrong answer is explained, and a typo at the last question does not discard the answers", async () => {
     const { run, read } = setUp(manifest, live);
-    const answer = answering("7", "", "", "1", "yse", "y");
+    const answer = answering("1", "", "", "t", "yse", "y");
     const firstLines: string[] = [];
     await run("resolve", (question) => {
       firstLines.push(question.split("\n")[0] ?? "");
@@ -93,7 +93,19 @@ describe("on a terminal", () => {
     expect(read()).toContain("app:2");
   });
 
-  test.each([[["q"]], [[""]], [["", "1", ""]]])("the answers %j write nothing", async (answers) => {
+  test("a letter is refused where its choice is not offered", async () => {
+    const { run, read } = setUp(manifest, live);
+    const answer = answering("r", "r", "t", "y");
+    const questions: string[] = [];
+    await run("resolve", (question) => {
+      questions.push(question);
+      return answer(question);
+    });
+    expect(questions[2]).toMatch(/^That is not one of the choices\.\nChoose \[t,k,s\]/);
+    expect(read()).toContain("app:2");
+  });
+
+  test.each([[["q"]], [[""]], [["", "t", ""]]])("the answers %j write nothing", async (answers) => {
     const { run, read, text } = setUp(manifest, live);
     await run("resolve", answering(...answers));
     expect(read()).toBe(text);
@@ -108,7 +120,7 @@ describe("on a terminal", () => {
       writeFileSync(path.join(root, name), change(text));
       return "y";
     };
-    const { code, stderr } = await run("resolve", answering("", "1", confirmAfterChange));
+    const { code, stderr } = await run("resolve", answering("", "t", confirmAfterChange));
     expect(stderr).toContain("nothing was written: a file or a live object has changed since it was read");
     expect(code).toBe(74);
     expect(read()).toContain("replicas: 2");
@@ -120,7 +132,7 @@ describe("on a terminal", () => {
       writeFileSync(path.join(root, "live.json"), printLive(manifest, live.replace("replicas: 5", "replicas: 6")));
       return "y";
     };
-    expect((await run("resolve", answering("", "1", confirmAfterScaling))).code).toBe(0);
+    expect((await run("resolve", answering("", "t", confirmAfterScaling))).code).toBe(0);
     expect(read()).not.toContain("replicas");
   });
 });

@@ -32,7 +32,7 @@ describe("a request that was raised above the file's limit, with that limit", ()
 
   test("is one question", async () => {
     const { run, read } = setUpResources();
-    const { code, stdout } = await run("resolve --write", answering("1"));
+    const { code, stdout } = await run("resolve --write", answering("t"));
     expect(stdout).toMatch(/1 of 1\n.*requests\.memory.*\n {2}Your choice also decides .*limits\.memory/);
     expect(code).toBe(0);
     expect(read()).toContain(printResources("256Mi", "512Mi"));
@@ -72,7 +72,7 @@ describe("a container that was injected into a custom resource, with its volume"
 
   test("is one question, and take-theirs writes both", async () => {
     const { run, readSpec } = setUpWorker(base);
-    const { stdout } = await run("1");
+    const { stdout } = await run("t");
     expect(stdout).toMatch(/1 of 1\n.*containers.*\n(?: {4}- .*theirs\n)+ {2}Your choice also decides volumes/);
     expect(readSpec()).toEqual({ containers: [app, sidecar], volumes: [data, logs] });
   });
@@ -86,7 +86,7 @@ describe("a container that was injected into a custom resource, with its volume"
 
   test("is two questions if the user has changed the volumes too", async () => {
     const { run, readSpec } = setUpWorker({ ...base, volumes: [data, cache] });
-    expect((await run("1", "")).stdout).toContain("2 of 2");
+    expect((await run("t", "")).stdout).toContain("2 of 2");
     expect(readSpec().volumes).toEqual([data, cache, logs]);
   });
 
@@ -104,7 +104,7 @@ describe("all fields of one manager", () => {
 
   test("get one answer on a terminal, which b takes back", async () => {
     const { run, read } = setUpKeys();
-    expect((await run("resolve --write", answering("3a", "b", "1a", "3"))).code).toBe(0);
+    expect((await run("resolve --write", answering("ka", "b", "ta", "k"))).code).toBe(0);
     expect(read()).toContain("  a: edit\n  b: mine\n  c: edit\n");
   });
 
@@ -265,7 +265,7 @@ describe("a take-over that deletes the field of another finding", () => {
     );
 
   test("answers that question too", async () => {
-    const { code, stdout } = await setUpLeftover().run("resolve --write", answering("4"));
+    const { code, stdout } = await setUpLeftover().run("resolve --write", answering("o"));
     expect(stdout).toMatch(/1 of 2\n.*mode.*\n(?:.*\n)+ .*deletes data\.debug/);
     expect(stdout).not.toContain("2 of 2");
     expect(code).toBe(0);

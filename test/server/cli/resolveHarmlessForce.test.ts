@@ -105,7 +105,7 @@ describe("while another object of the apply has an open conflict", () => {
   });
 
   test("only that conflict is a question, and force follows its answer", async () => {
-    const { code, stdout } = await setUpText(merged, "").run("resolve --write", answering("1"));
+    const { code, stdout } = await setUpText(merged, "").run("resolve --write", answering("t"));
     expect(stdout).toMatch(/1 of 1\n {2}✗ mode /);
     expect(stdout).toContain("Apply once with --force-conflicts");
     expect(code).toBe(0);

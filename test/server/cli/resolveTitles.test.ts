@@ -42,11 +42,11 @@ test("a generated file gets the patch that restores their flag after the apply",
     "metadata: {name: web, namespace: shop, uid: u1}\n" +
       withArguments(live, "image: app:1 # @ci\n        args: [serve, --plain-http] # @kubectl-edit=Update"),
   );
-  expect((await run("resolve")).stdout).not.toContain("To restore it");
+  expect((await run("resolve --choose args=keep-mine")).stdout).not.toContain("To restore it");
   writeFileSync(path.join(root, "web.yaml"), `# This file is generated. DO NOT EDIT\n${text}`);
   const operation = '{"op":"replace","path":"/spec/template/spec/containers/0/args","value":["serve","--plain-http"]}';
-  for (const line of ["resolve", "resolve --choose args=keep-mine"])
-    expect((await run(line)).stdout).toContain(operation);
+  expect((await run("resolve")).stdout).not.toContain(operation);
+  expect((await run("resolve --choose args=keep-mine")).stdout).toContain(operation);
   expect((await runJson("resolve")).fields[0].restoringCommand).toContain(operation);
 });
 

@@ -84,7 +84,7 @@ describe("exit code 0", () => {
 
   test("is not given if the input ends at the confirmation", async () => {
     const { run, read, text } = setUp(manifest, live);
-    expect((await run("resolve", answering("", "1"))).code).toBe(1);
+    expect((await run("resolve", answering("", "t"))).code).toBe(1);
     expect(read()).toBe(text);
   });
 });

@@ -131,7 +131,7 @@ describe("a conflict of a packed chart", () => {
 
 describe("resolve", () => {
   test("a question shows both values, and the result marks the one that is discarded", async () => {
-    const { stdout } = await setUp(manifest, live).run("resolve", answering("", "1", "n"));
+    const { stdout } = await setUp(manifest, live).run("resolve", answering("", "t", "n"));
     expect(stdout).toMatch(/2 of 2\n {2}✗ image +2 → 1 /);
     expect(stdout).toMatch(
       new RegExp(String.raw`image: ${takeTheirs}\n.*\n {6}theirs {2}app:2\n {6}mine {4}app:1 {2}\(discarded\)\n`),
