@@ -32,7 +32,7 @@ export const sentences: readonly Sentence[] = [
   [
     "C01d",
     "an HTTP library is no controller: quoted name, operation and subresource",
-    "//- hover |replicas\nby an update of scale",
+    "//- hover |replicas\nby scaling",
     "!ontroller",
     "!utoscaler",
   ],
@@ -260,7 +260,7 @@ export const sentences: readonly Sentence[] = [
     "managedFields are invalid",
     "!has no managedFields",
   ],
-  ["C26e", "an entry without a time is still shown", "\nby an update · test/shop\n"],
+  ["C26e", "an entry without a time is still shown", "\ntest/shop\n"],
   [
     "C30a",
     "a warning on the overridden duplicate key",

@@ -151,7 +151,7 @@ spec:
     open(name);
     expect(await listLines(name)).toEqual(["apply-conflict at replicaCount: 2"]);
     const start = text.indexOf("replicaCount");
-    expect((await session.hoverAt(name, start))?.markdown).toContain("by an update of scale");
+    expect((await session.hoverAt(name, start))?.markdown).toContain("by scaling");
     expect((await session.hoverAt(name, text.indexOf("ready")))?.range).toEqual({
       start: text.indexOf("ready"),
       end: text.indexOf(": 1"),

@@ -2,23 +2,23 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { isCollection, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/locate.ts";
-import { containsOffset, type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
+import { isCollection, type Value } from "../../../shared/fieldpath/value.ts";
+import { type Range, shiftRange } from "../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
-import { describeEntries } from "../../checks/hovers/public.ts";
+import { describeEntries, isIdentityFieldPath } from "../../checks/hovers/public.ts";
 import { escapeMarkdown, formatBold } from "../../checks/printers/public.ts";
-import { type FieldSource, findFieldSource } from "../../desiredState/render/public.ts";
+import type { FieldSource } from "../../desiredState/render/public.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
-import { findDocumentAt, type OpenFile } from "../openFiles/openFile.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
 import type { LocatedHover } from "../types/session.ts";
 import type { AnalyzedFiles } from "./buildAnalysis.ts";
 import type { UnitBuild } from "./builds.ts";
 import { formatSourceLine } from "./sourceLocations.ts";
+import { findWrittenField } from "./writtenField.ts";
 
 /**
  * Builds a hover that says that the value at an offset in an object's source file is overridden or removed during
@@ -30,39 +30,17 @@ export function buildOverriddenValueHover(
   file: OpenFile,
   offset: number,
 ): LocatedHover | undefined {
-  const { analysis } = context;
-  const { documentCache } = context.sources;
   if (file.role.kind === "values") return buildOverriddenDefaultHover(context, build, file, offset);
-  const document = findDocumentAt(file, offset);
-  const offsetInDocument = offset - (document?.start ?? 0);
-  const sourceObject =
-    document && documentCache.document(document).objects.find(({ range }) => containsOffset(range, offsetInDocument));
-  if (document === undefined || sourceObject === undefined) return undefined;
-  const objectRange = shiftRange(sourceObject.range, document.start);
-  const index = build.rendering.objects.findIndex(({ sources, value }) => {
-    const origin = sources.get("");
-    // Skip the objects that a HelmRelease or a generator produces. The source map names the HelmRelease or generator as
-    // their origin, but their fields do not correspond to its fields.
-    if (origin?.isDeclaration || stringAt(value, "kind") !== sourceObject.kind) return false;
-    return origin !== undefined && origin.file === file.path && rangesTouch(origin.value, objectRange);
-  });
-  const object = build.rendering.objects[index];
-  const renderedDocument = build.file.parts[index];
-  const snapshot = renderedDocument && analysis.getSnapshots(build.file, renderedDocument)[0];
-  const type = snapshot?.kind.type;
-  const path = type && fieldPathAtOffset(sourceObject, offsetInDocument, type)?.path;
-  if (object === undefined || snapshot === undefined || type === undefined || path === undefined) return undefined;
-  const sourceValue = valueAtPath(sourceObject.value, path, type);
-  const value = valueAtPath(snapshot.object.value, path, type);
-  if (sourceValue === undefined || isCollection(sourceValue) || equalValues(sourceValue, value ?? null))
+  const field = findWrittenField(context, build, file, offset);
+  if (field === undefined) return undefined;
+  const { snapshot, path, range, writtenValue, renderedValue, source, isInOrigin } = field;
+  if (writtenValue === undefined || isCollection(writtenValue) || equalValues(writtenValue, renderedValue ?? null))
     return undefined;
+  // A patch also has lines that set nothing: its target's name, and directives such as `$patch`.
+  if (!isInOrigin && (renderedValue === undefined || isIdentityFieldPath(path))) return undefined;
   const overrideText =
-    value === undefined
-      ? `${build.name} leaves it out`
-      : describeOverride(build, file, findFieldSource(object, path, type), value);
-  const location = findFieldLocations(sourceObject, path, type)[0];
-  if (overrideText === undefined || location === undefined) return undefined;
-  return toHover(overrideText, shiftRange(location.key ?? location.value, document.start), snapshot, path);
+    renderedValue === undefined ? `${build.name} leaves it out` : describeOverride(build, file, source, renderedValue);
+  return overrideText === undefined ? undefined : toHover(overrideText, range, snapshot, path);
 }
 
 function buildOverriddenDefaultHover(

@@ -10,7 +10,7 @@ export { parseChartCrds } from "./chartCrds.ts";
 export { chooseOverlayByCluster, compareWithCompetitor, type UnitEvidence } from "./clusterEvidence.ts";
 export { type FileUnit, findUnitProblem, isOwnUnit, listBuilds, type UnitBuild } from "./fileUnits.ts";
 export { buildOverriddenValueHover } from "./overriddenHover.ts";
-export { adaptHoverToSource, findRenderedFieldAt } from "./sourceHover.ts";
+export { adaptHoverToSource, findHoveredField } from "./sourceHover.ts";
 export {
   listDocumentsFromFile,
   listFindingsFromFile,

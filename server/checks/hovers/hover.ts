@@ -178,7 +178,7 @@ function describeLiveObject(subject: OwnerDescriptionContext): HoverLines {
 }
 
 /** Identity fields have no owner, so their hover describes the whole object. */
-function isIdentityFieldPath(path: FieldPath): boolean {
+export function isIdentityFieldPath(path: FieldPath): boolean {
   const identityPaths = [
     fieldPath("apiVersion"),
     fieldPath("kind"),

@@ -121,22 +121,26 @@ function isImmutable({ live, kind }: OwnerDescriptionContext, path: FieldPath): 
 
 /**
  * "kube-controller-manager (Update, scale)", with the API version if the object is now served at another one. The raw
- * name is left out if `shownName`, which is on screen already, spells it.
+ * name is left out if `shownName`, which is on screen already, spells it. An ordinary write then needs no words.
  */
-export function formatEntry({ live }: OwnerDescriptionContext, entry: ManagedFieldsEntry, shownName?: string): string {
+export function formatEntry(
+  { live }: OwnerDescriptionContext,
+  entry: ManagedFieldsEntry,
+  shownName?: string,
+): string | undefined {
   const version = entry.apiVersion === stringAt(live.object, "apiVersion") ? "" : `, as ${entry.apiVersion}`;
   const isSpelled = shownName !== undefined && toWords(shownName).includes(toWords(entry.manager));
-  if (isSpelled) return escapeMarkdown(describeWrite(entry) + version);
+  if (isSpelled && version === "") return describeWrite(entry);
   const operation = escapeMarkdown(describeOperation(entry) + version);
   // At the start of a line, a name such as "- x" or "1. x" would begin a list.
   const name = /^[a-z]/i.test(entry.manager) ? escapeMarkdown(entry.manager) : formatCode(entry.manager);
   return `${name} (${operation})`;
 }
 
-/** An operation needs a preposition if no name precedes it: "by an update of scale". */
-function describeWrite({ operation, subresource }: ManagedFieldsEntry): string {
-  const write = operation === "Apply" ? "by a server-side apply" : "by an update";
-  return subresource === "" ? write : `${write} of ${subresource}`;
+function describeWrite({ operation, subresource }: ManagedFieldsEntry): string | undefined {
+  if (operation === "Apply") return "by a server-side apply";
+  if (subresource === "") return undefined;
+  return subresource === "scale" ? "by scaling" : escapeMarkdown(`by a write to its ${subresource}`);
 }
 
 function toWords(name: string): string {

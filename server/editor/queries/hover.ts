@@ -6,7 +6,7 @@ import { type FileAnalyzer, listFixesInRange } from "../../applyPlan/analysis/pu
 import {
   adaptHoverToSource,
   buildOverriddenValueHover,
-  findRenderedFieldAt,
+  findHoveredField,
   findUnitProblem,
   listBuilds,
   listFindingsFromFile,
@@ -63,24 +63,19 @@ export async function findHover(
   offset: number,
   findShown?: ShownPlansFinder,
 ): Promise<LocatedHover | undefined> {
-  const { analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } =
-    context;
+  const { builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
   const { openFiles, live } = sources;
   await waitUntilReadyWhileTyping();
   const file = openFiles.get(uri);
-  const overlay = file && chooseOverlayForHover(context, file, offset);
-  const build = overlay ?? (file && findBuildAt(file, offset));
+  const build = file && (chooseOverlayForHover(context, file, offset) ?? findBuildAt(file, offset));
   const removalHover = file && findDeletedObjectsHover(context, file, build, offset);
   if (file !== undefined && removalHover !== undefined && mayRemoveObjects(context, file, findShown))
     return removalHover;
   const overrideHover = file && build && buildOverriddenValueHover(context, build, file, offset);
   if (overrideHover !== undefined) return overrideHover;
   const position =
-    file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
+    file && (build ? findHoveredField(context, build, file, offset) : findObjectPositionAt(file, offset));
   if (file === undefined || position === undefined) return undefined;
-  // Show no hover on a kustomization line that sets no field, since the line is not about any one object.
-  if (file.role.kind === "kustomization" && isRenderedPosition(position) && position.range.start === position.range.end)
-    return undefined;
   const { version } = file;
   const { object } = position;
   const { role, target } = object.file;
@@ -118,8 +113,8 @@ function findReadObject(
 }
 
 /**
- * Among the overlays that may apply a file, chooses one with an error at the offset, or else the first. The hover names
- * the chosen overlay.
+ * Among the overlays that may apply a file, chooses one with an error or another finding at the offset, or else the
+ * first. The hover names the chosen overlay.
  */
 function chooseOverlayForHover(
   { analysis, builds }: QueryContext,
@@ -127,13 +122,19 @@ function chooseOverlayForHover(
   offset: number,
 ): UnitBuild | undefined {
   const overlays = listBuilds(builds.listUnits(file), "candidate");
-  return overlays.find((build) => hasErrorAt(analysis, build, file, offset)) ?? overlays[0];
+  return (
+    overlays.find((build) => hasErrorAt(analysis, build, file, offset)) ??
+    overlays.find((build) => listFindingsAt(analysis, build, file, offset).length > 0) ??
+    overlays[0]
+  );
+}
+
+function listFindingsAt(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile, offset: number) {
+  return listFindingsFromFile(analysis, build, file).filter(({ range }) => containsOffset(range, offset));
 }
 
 function hasErrorAt(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile, offset: number): boolean {
-  return listFindingsFromFile(analysis, build, file).some(
-    ({ range, severity }) => severity === "error" && containsOffset(range, offset),
-  );
+  return listFindingsAt(analysis, build, file, offset).some(({ severity }) => severity === "error");
 }
 
 /**

@@ -52,7 +52,7 @@ export const run: () => Promise<void> = suite({
 
   "a hover shows the owner and live value from the cluster": async () => {
     const document = await open("web.yaml");
-    await hover(document, "replicas:", "by an update of scale");
+    await hover(document, "replicas:", "by scaling");
     assert.match(findings(document)[0]?.message ?? "", /replicas to 5$/);
   },
 

@@ -60,7 +60,7 @@ export const run: () => Promise<void> = suite({
   "a finding is located in the kustomization": async () => {
     const document = await open("overlays/prod/kustomization.yaml");
     await eventually("the label", () => assert.deepEqual(squiggles(document), ["18: stage"]));
-    await hover(document, "stage:", "by an update ·");
+    await hover(document, "stage:", "Compare");
     await picture("kustomize-overlay");
   },
 

@@ -375,7 +375,7 @@ spec:
     expect.stringMatching(/^newTag: Apply will fail: kubectl set changed image/),
   ]);
   const start = ks.indexOf("newTag");
-  expect((await it.session.hoverAt("ks.yaml", start))?.markdown).toBe("by an update · live/shop.yaml");
+  expect((await it.session.hoverAt("ks.yaml", start))?.markdown).toBe("live/shop.yaml");
   const edits = (await listMenu(it.session, "ks.yaml", { start, end: start })).flatMap((fix) => editsOf(fix));
   expect(applied(ks, edits)).toBe(ks.replace("1.5.0", "1.4.1"));
   it.session.dispose();

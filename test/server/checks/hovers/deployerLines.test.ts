@@ -76,7 +76,7 @@ describe("the value that the next upgrade puts back", () => {
     expect(hover("Deployment", helmMarks(), printImage("nginx:1.27.1", "kubectl-set=Update"), records)).toEqual([
       "**Set by kubectl set**",
       `The next upgrade of web ${effect}. To keep this, change the release's values or chart`,
-      "by an update · last write 2 hours ago",
+      "last write 2 hours ago",
     ]);
   });
 
@@ -124,7 +124,7 @@ describe("without the release", () => {
     expect(hover("Deployment", helmMarks(), printImage("shop:1.1", `${manager}=Update`))).toEqual([
       `**Set by ${name}** · deployed by release web`,
       conditional,
-      "by an update · last write 2 hours ago",
+      "last write 2 hours ago",
     ]),
   );
 

@@ -153,7 +153,7 @@ test.each(Object.entries(situations))("%s", async (_name, situation) => {
   const lines = (await readHoverText(editor, uri, diagnostic?.range.start ?? { line: 0, character: 0 })).split("\n");
   expect(lines.filter((line) => line.startsWith("    ")).map((line) => line.trim())).toEqual(situation.diff);
   expect(lines.filter((line) => /^\S/.test(line))).toEqual([
-    expect.stringMatching(/^by an update|^\S+ \(Update/),
+    expect.stringMatching(/^last write|^by scaling|^\S+ \(Update|^\S+$/),
     expect.stringContaining("[Compare]"),
   ]);
 });

@@ -35,7 +35,7 @@ const liveSecret = {
 
 test.each([
   ["user", /^\*\*Set by this file\*\* {2}\nci \(Apply\)/],
-  ["token", /^by an update · /],
+  ["token", /^(last write .* · )?live\/login.json$/],
   ["region", /^\*\*Not in the cluster yet\*\*$/],
 ])("the hover on the stringData key %s describes the key of data that stores it", async (key, expected) => {
   const { session, open } = startSession(

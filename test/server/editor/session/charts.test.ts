@@ -135,7 +135,7 @@ test("findings, hovers and fixes are located at the value or the template line",
   expect(await hover(environment, prod, "replicas")).toBe("kube-controller-manager (Update, scale) · live/shop.yaml");
   expect(await hover(web, template, "replicas")).toBe("kube-controller-manager (Update, scale) · live/shop.yaml");
   expect((await it.session.hoverAt(environment, prod.indexOf("replicas")))?.actions).toContain("resolve");
-  expect(await hover(web, template, "minReady")).toBe("by an update · live/shop.yaml");
+  expect(await hover(web, template, "minReady")).toBe("live/shop.yaml");
   expect(await hover(web, template, "Deployment")).toMatch(/^\*\*Apply will fail/);
   expect(await hover("shop/values.yaml", values, "replicas")).toBe(
     "**store sets 3 instead \\(prod.yaml, line 1\\)**  \nkube-controller-manager (Update, scale) · live/shop.yaml",
@@ -409,7 +409,5 @@ ${printData("prod", "two.example.com")}`;
     expect.stringMatching(/^"url": Upgrade will fail: kubectl edit owns ini/),
   ]);
   for (const key of ["mode", "url"])
-    expect((await it.session.hoverAt(environment, text.indexOf(key)))?.markdown).toContain(
-      "by an update · live/shop.yaml",
-    );
+    expect((await it.session.hoverAt(environment, text.indexOf(key)))?.markdown).toContain("live/shop.yaml");
 });
