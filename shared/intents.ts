@@ -65,8 +65,6 @@ export interface Reversion {
 
 /** A proposal in the words of a lens, a hover link or a menu. It is withdrawn if its trial fails. */
 export interface Offer {
-  /** Set if it writes a hidden value, so that no choice for several fields may include it. */
-  readonly writesHiddenValue?: true | undefined;
   readonly intent: Intent;
   /** The intent's label followed by its action, without command-line flags: "Take theirs: set replicas to 5". */
   readonly title: string;

@@ -35,9 +35,10 @@ function renderRow(row: ReviewRow, name: string): string {
   if (needsChoice) style += " open";
   else if (isUndecided) style += " undecided";
   const nameHtml = chosen === removeChoice ? `<del>${escapeHtml(name)}</del>` : escapeHtml(name);
+  const compareLabel = row.hasHiddenValue ? "Show hidden value" : "Compare";
   const compareLink = row.isComparable
-    ? renderButton("link", `compare ${id}`, { kind: "compare", row: id }, "Compare", {
-        "aria-label": `Compare ${name}`,
+    ? renderButton("link", `compare ${id}`, { kind: "compare", row: id }, compareLabel, {
+        "aria-label": row.hasHiddenValue ? `${compareLabel} of ${name}` : `${compareLabel} ${name}`,
       })
     : "";
   const count = row.count === undefined ? "" : `<span class="count">${escapeHtml(row.count)}</span>`;

@@ -1,12 +1,12 @@
 /**
- * Takes the secrets that a file lacks out of a value that is to be written into it.
+ * Finds the secrets that a value would bring into a file.
  *
  * Invariant: a secret is compared only with the one in its own place in the file. Otherwise the author of a pull request
  * could list guesses, and read from the choices that are offered whether one is right.
  */
 
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { listScalars, mapChildren, type Value } from "../fieldpath/value.ts";
+import type { Value } from "../fieldpath/value.ts";
 import { maskLikelySecrets } from "./likelySecrets.ts";
 import { replaceMaskedParts } from "./maskedParts.ts";
 import { joinRanges } from "./ranges.ts";
@@ -19,40 +19,37 @@ interface Side<Content> {
   readonly search: SecretSearch;
 }
 
-/** Puts the file's own item or line in place of each that has another secret. Undefined if nothing is left. */
-export function replaceNewSecrets(
+/** Lists the hidden texts of `theirs` that the file's item or line in their place lacks. They are not for output. */
+export function listNewSecrets(
   path: FieldPath,
   theirs: Side<Value>,
   own: Side<Value | undefined>,
   digest: KeyedHashFunction,
-): Value | undefined {
-  const originalsByToken = new Map<string, Value>();
-
-  function mask(value: Value, search: SecretSearch): Value {
-    let numbers: ReadonlyMap<string, Value> | undefined;
-    return maskLikelySecrets(value, path, digest, (text, likely) => {
+): readonly string[] {
+  const textsByToken = new Map<string, string>();
+  const mask = (value: Value, search: SecretSearch): Value =>
+    maskLikelySecrets(value, path, digest, (text, likely) => {
       const ranges = joinRanges([...likely, ...search(text)]);
-      for (const { start, end } of ranges) {
-        const part = text.slice(start, end);
-        numbers ??= new Map(listScalars(value).flatMap((one) => (typeof one === "string" ? [] : [[String(one), one]])));
-        originalsByToken.set(maskLine(part, digest), part).set(maskText(part, digest), numbers.get(part) ?? part);
-      }
+      for (const part of ranges.map(({ start, end }) => text.slice(start, end)))
+        textsByToken.set(maskLine(part, digest), part).set(maskText(part, digest), part);
       return ranges;
     });
-  }
-
-  function unmask(value: Value): Value {
-    if (typeof value !== "string") return mapChildren(value, unmask);
-    return (
-      originalsByToken.get(value) ??
-      replaceMaskTokens(value, (_, token) => String(originalsByToken.get(token) ?? token))
-    );
-  }
+  const reveal = (token: string): string => textsByToken.get(token) ?? token;
+  const unmask = (text: string): string => textsByToken.get(text) ?? replaceMaskTokens(text, (_, one) => reveal(one));
 
   const masked = mask(theirs.value, theirs.search);
-  if (masked === theirs.value) return masked;
-  const kept = replaceMaskedParts(masked, own.value && mask(own.value, own.search), (part, ownPart) =>
-    typeof ownPart === "string" && listMaskTokens(part).join() === listMaskTokens(ownPart).join() ? part : ownPart,
-  );
-  return kept && unmask(kept);
+  if (masked === theirs.value) return [];
+  const secrets: string[] = [];
+  replaceMaskedParts(masked, own.value && mask(own.value, own.search), (part, ownPart) => {
+    const ownText = String(ownPart ?? "");
+    const ownSecrets = listMaskTokens(ownText).map(reveal);
+    if (unmask(part) !== unmask(ownText))
+      secrets.push(
+        ...listMaskTokens(part)
+          .map(reveal)
+          .filter((secret, index) => secret !== ownSecrets[index]),
+      );
+    return part;
+  });
+  return secrets;
 }

@@ -145,6 +145,8 @@ export interface ReviewRow {
   readonly diff: FieldDiff;
   /** Whether Compare shows more than `diff`, as for a text or a list. */
   readonly isComparable: boolean;
+  /** Set if Compare shows a value that `diff` hides. */
+  readonly hasHiddenValue?: boolean;
   readonly choices: readonly ReviewChoice[];
   readonly chosen?: string | undefined;
   /** Set if the row is a checkbox: the choice that ticks it. */

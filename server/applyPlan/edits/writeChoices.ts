@@ -15,17 +15,15 @@ import {
   type FieldChange,
   findProposalRefusal,
   getIntentWords,
-  hiddenValueRefusal,
   isRemoval,
+  markHiddenWrites,
   type Proposal,
   type SimulationFailure,
-  withholdSecrets,
 } from "../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { flagValuesName } from "../../desiredState/render/public.ts";
 import { getPostRendererFiles } from "../../io/files/public.ts";
 import { findSameObject } from "../builds/sameObject.ts";
-import { decideSnapshotMasking } from "../masking/openFiles.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
 import type { FileEdits } from "../types/change.ts";
@@ -79,8 +77,9 @@ export async function writeChoices(
   proposedChoices: readonly Choice[],
   earlierFiles: readonly FileEdits[],
 ): Promise<WrittenChoices | SimulationFailure> {
-  const choices = proposedChoices.flatMap((choice) => withoutUnitSecrets(choice) ?? []);
-  if (choices.length < proposedChoices.length) return { failure: hiddenValueRefusal };
+  const choices = proposedChoices.map(withUnitSecrets);
+  if (choices.some(({ proposal, isUnnamed }) => isUnnamed && proposal.hiddenPaths && !proposal.repeatsSecret))
+    return { failure: "it holds a hidden value, which may be a credential. Name the field to write it" };
   const earlierTexts = listEditedTexts(earlierFiles);
   const found = { texts: new Map<string, string>(), textsBefore: new Map<string, string>() };
   const writtenChoices: WrittenChoice[] = [];
@@ -105,17 +104,12 @@ export async function writeChoices(
   return { files: context ? addFoundTexts(context, earlierFiles, found) : earlierFiles, choices: writtenChoices };
 }
 
-/** A live value may repeat a secret of another object. Undefined if nothing else is left to write. */
-function withoutUnitSecrets(choice: Choice): Choice | undefined {
-  const { object, dispute } = choice;
-  if (choice.proposal.intent === "keep-mine" || choice.proposal.writes === undefined) return choice;
+/** A live value may repeat a secret of another object. */
+function withUnitSecrets(choice: Choice): Choice {
+  const { object, dispute, proposal } = choice;
+  if (proposal.writes === undefined) return choice;
   const secrets = object.scope.context.analysis.getSecrets(object.located.file);
-  const proposal = withholdSecrets(
-    dispute.snapshot,
-    choice.proposal,
-    decideSnapshotMasking(dispute.snapshot, secrets).live.search,
-  );
-  return proposal === choice.proposal ? choice : proposal && { ...choice, proposal };
+  return { ...choice, proposal: markHiddenWrites(dispute.snapshot, proposal, secrets) };
 }
 
 /** Each edit parses its document again, so an object's edits are made in one step if there are more than this. */

@@ -21,7 +21,7 @@ import {
   type OmittedField,
   selectLiveFields,
 } from "../../checks/fixes/public.ts";
-import { describeOption, describeOptionStep, describeWithheldValues } from "../../checks/resolutions/public.ts";
+import { describeOption, describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { listAffectedNames, selectEffects } from "../edits/judge/policy.ts";
 import type { TriedChoice } from "../edits/judge/trial.ts";
@@ -83,7 +83,13 @@ function toChoices(object: UnitObject, fields: readonly ChosenField[]): readonly
   return [...groupBy(fields, ({ dispute }) => dispute).values()]
     .map(([field]) => ({ field, rank: getRank(field) }))
     .sort((a, b) => a.rank - b.rank)
-    .map(({ field: { dispute, proposal } }) => ({ object, dispute, proposal, policy: "unasked" }));
+    .map(({ field: { dispute, proposal, isUnnamed = true } }) => ({
+      object,
+      dispute,
+      proposal,
+      isUnnamed,
+      policy: "unasked",
+    }));
 }
 
 function describeKept(
@@ -104,7 +110,6 @@ function describeKept(
       ? describeOptionStep(describeOption(snapshot, option, options))
       : `it needs one forced apply. Don't force yet: that would also overwrite ${openConflictName}`,
   );
-  if (proposal.withheld !== undefined) warnings.push(describeWithheldValues(dispute, proposal));
   if (isMoving)
     warnings.push("this pins a value that a controller keeps changing. To leave it to the controller, use --unowned");
   if (changedNames.length > 0) warnings.push(`the edit also changes ${formatList(changedNames)}`);

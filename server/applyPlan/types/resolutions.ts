@@ -34,6 +34,8 @@ export interface ResolutionRequest {
   readonly tries: "all" | "needed";
   /** The intent to put into the recipe. With `recommended`, the field stays open if no resolution is recommended. */
   choose(finding: Finding & { readonly object: ObjectKey }): Intent | "recommended" | undefined;
+  /** Whether the user chose for this very field, as a choice needs that writes a hidden value. By default they did. */
+  readonly isNamed?: (finding: Finding & { readonly object: ObjectKey }) => boolean;
   /** What the edits may do. By default, all that a user may choose. */
   readonly policy?: EditPolicy;
   /**
@@ -89,8 +91,6 @@ export interface Resolution extends Preview {
   readonly mayWidenAccess: boolean;
   /** Whether an answer for all fields of a manager leaves this one out. */
   readonly needsOwnQuestion: boolean;
-  /** What the apply still does to a hidden value that the edit leaves out. */
-  readonly hiddenValueCaveat?: string | undefined;
   /** Whether it discards an edit that the user made to the field. */
   readonly dropsEdit: boolean;
   /** Whether it would discard such an edit, which cannot be ruled out without the last applied value. */
@@ -124,7 +124,7 @@ export interface Preview {
   readonly editTexts: readonly string[];
   /** The files in which the edits add a `lookup`, so that a template reads a value from the cluster. */
   readonly lookupFiles: readonly string[];
-  /** Set by `hidePlan` if an edit or a patch file has a value that reports hide. */
+  /** Set if an edit has a value that reports hide. `hidePlan` also finds one that a patch only repeats. */
   readonly writesHiddenValue?: true;
   readonly commands: readonly AdvisedCommand[];
   readonly options: readonly OptionText[];

@@ -11,8 +11,9 @@ import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findAdmissionChange, mayDifferByAdmission } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { findValueMark, type ValueMark } from "../../../shared/ownership/prediction/valueMarks.ts";
-import { addsHiddenValue, hiddenValueRefusal } from "./hiddenWrites.ts";
 import type { Dispute, Proposal } from "./model.ts";
+
+const repeatedSecretRefusal = "their change holds the value of a Secret, or one that Helm has stored. Make it by hand";
 
 /** Says why one of these values must not be written; undefined if all may be. */
 export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValueWrite[]): string | undefined {
@@ -24,18 +25,17 @@ export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValue
 }
 
 /**
- * Like `findWriteRefusal`, and also refuses to take admission's value for somebody's change, or to copy a hidden
- * value with others. `keep-mine` and `leave` copy nothing from the cluster, so they always pass.
+ * Like `findWriteRefusal`, and also refuses to take admission's value for somebody's change, or to copy a known
+ * secret. `keep-mine` and `leave` copy nothing from the cluster, so they always pass.
  */
 export function findProposalRefusal(
   dispute: Dispute,
-  { intent, writes = [], writesHiddenValue }: Proposal,
+  { intent, writes = [], repeatsSecret }: Proposal,
 ): string | undefined {
   if (intent === "keep-mine" || intent === "leave") return undefined;
-  const copiesHiddenValue = !writesHiddenValue && writes.some((write) => addsHiddenValue(dispute.snapshot, write));
   return (
     findWriteRefusal(dispute.snapshot, writes) ??
-    (copiesHiddenValue ? hiddenValueRefusal : undefined) ??
+    (repeatsSecret ? repeatedSecretRefusal : undefined) ??
     findAdmissionRefusal(dispute, writes)
   );
 }

@@ -57,10 +57,10 @@ export interface Proposal {
   readonly intent: Intent;
   /** The values to write into the manifest. */
   readonly writes?: readonly FieldValueWrite[];
-  /** Set if it writes one hidden value, which the user must therefore have named. */
-  readonly writesHiddenValue?: true;
-  /** The values that it would write but for their hidden parts, in whose place `writes` has the file's own. */
-  readonly withheld?: readonly FieldValueWrite[];
+  /** The `writes` that hold a hidden value which the file lacks. The choice then needs a yes for its field. */
+  readonly hiddenPaths?: readonly FieldPath[];
+  /** Set if such a value is known to come from a Secret or from stored values, so that the choice is refused. */
+  readonly repeatsSecret?: boolean;
   /**
    * The other contested fields among the `writes`. They get their live values, as by `take-theirs`. For `leave`,
    * the other fields that are left with this one.
@@ -93,6 +93,8 @@ export interface Proposal {
 export interface DisputeChoice {
   readonly dispute: Dispute;
   readonly proposal: Proposal;
+  /** Set if a command chose it for many fields at once, so that it must not write a hidden value. */
+  readonly isUnnamed?: boolean;
 }
 
 /**

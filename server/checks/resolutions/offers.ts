@@ -9,7 +9,7 @@ import { capitalize, formatCount, toSanitizedLine, truncate } from "../../../sha
 import { findAdoption } from "./adoption.ts";
 import { dropsOwnEdit, orderChoices } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
-import { describeWithheldValues, hiddenValueWarning } from "./hiddenWrites.ts";
+import { hiddenValueWarning } from "./hiddenWrites.ts";
 import { droppedEditWords, getIntentWords } from "./intentWords.ts";
 import { explainRemovalObstacle } from "./leaveProposals.ts";
 import { findLiveOutcome } from "./liveOutcome.ts";
@@ -89,25 +89,22 @@ function toOffer(dispute: Dispute, proposal: Proposal, isRecommended: boolean, i
       : composeTitle(dispute, intent, (name) => describeAction(name, isEditedInPlace));
   const effects = [
     long.effect,
-    ...(proposal.withheld === undefined ? [] : [capitalize(describeWithheldValues(dispute, proposal))]),
-    ...(proposal.writesHiddenValue ? [capitalize(hiddenValueWarning)] : []),
+    ...(proposal.hiddenPaths ? [capitalize(hiddenValueWarning)] : []),
     ...(lack !== undefined && keeper === undefined ? [capitalize(lack)] : []),
     ...(dropsEdit ? [droppedEditWords.describeEffect(words)] : []),
   ];
   return {
     intent,
-    title: toSanitizedLine(title),
+    title: toSanitizedLine(proposal.hiddenPaths ? `${title}, with a possible credential` : title),
     effect: toSanitizedLine(effects.join(". ")),
     isRecommended,
     dropsEdit,
     isRemoval: isRemoval(proposal) || undefined,
-    writesHiddenValue: proposal.writesHiddenValue,
     startsTicked: (intent === "leave" && startsTickedInReview(dispute)) || undefined,
     isNoOp: hasNoSteps(proposal),
     needsReview:
       !onlyEditsFiles(proposal) ||
       splitsAlias(dispute.snapshot, proposal.writes ?? []) ||
-      proposal.withheld !== undefined ||
       findReasonToAsk({ dispute, intent }, "click") !== undefined,
   };
 }

@@ -50,7 +50,7 @@ import { groupSideEffectRemovals } from "../rules/threeWayDiff/uncoveredRows.ts"
 import { findDisputedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
 import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
-import { withoutHiddenValues } from "./hiddenWrites.ts";
+import { markHiddenWrites } from "./hiddenWrites.ts";
 import { isSuppliedByCluster } from "./leaveField.ts";
 import {
   explainRemovalObstacle,
@@ -92,7 +92,7 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
       return { proposals: intent === "take-theirs" ? [{ intent, options: [{ kind: "post-renderer" }] }] : [] };
     const proposals = (proposersByKind[kind][intent]?.(dispute) ?? [])
       .map((steps) => ({ ...(intent === "take-theirs" ? withAnchorPartners(snapshot, steps) : steps), intent }))
-      .map((proposal) => withoutHiddenValues(snapshot, proposal))
+      .map((proposal) => markHiddenWrites(snapshot, proposal))
       .filter((proposal) => dispute.possibleSnapshots === undefined || isSameForEveryTool(dispute, proposal));
     if (snapshot.renderFacts?.unpassedPatches && proposals.some(({ options }) => options?.includes(force)))
       return {

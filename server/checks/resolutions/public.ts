@@ -55,7 +55,7 @@ export {
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
 export { findProposalRefusal } from "./editGate.ts";
-export { describeWithheldValues, hiddenValueRefusal, hiddenValueWarning, withholdSecrets } from "./hiddenWrites.ts";
+export { hiddenValueWarning, markHiddenWrites } from "./hiddenWrites.ts";
 export {
   describeOptionStep,
   droppedEditWords,

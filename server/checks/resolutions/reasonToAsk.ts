@@ -64,7 +64,7 @@ function judgeIntent({ dispute, intent }: IntentChoice, consent: Consent): strin
   const { snapshot, field, authorship } = dispute;
   if (mayWidenAccess(dispute, intent))
     return intent === "leave" ? `without it, ${widerAccessReason}` : widerAccessReason;
-  if (consent !== "click" && listProposals(dispute, intent)[0]?.writesHiddenValue) return "it writes a hidden value";
+  if (listProposals(dispute, intent)[0]?.hiddenPaths) return "it writes a hidden value";
   if (consent === "recommendation") return explainUnfollowedRecommendation(dispute, intent);
   const recommended = recommendEdit(dispute);
   if (recommended === intent) return undefined;

@@ -21,7 +21,6 @@ import {
 } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
-import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
 import { predictStateAfter } from "../../../shared/ownership/consequences/stateAfter.ts";
 import { findIgnoredField, withLookedUpValues } from "../../../shared/ownership/model/ignoredFields.ts";
@@ -80,14 +79,13 @@ export function simulateResolution(
   jointDisputes: readonly Dispute[] = [dispute],
 ): Outcome | SimulationFailure {
   const { snapshot, field } = dispute;
-  const prepared = withWithheldValues(edited, proposal);
-  if (findConflict(prepared, field.path) !== undefined) return { failure: "the field would still conflict" };
-  const applied = setConflictsAside(prepared);
+  if (findConflict(edited, field.path) !== undefined) return { failure: "the field would still conflict" };
+  const applied = setConflictsAside(edited);
   const state = predictResolvedState(applied);
   if (state === undefined) return { failure: "the result of the apply is not known" };
   if (causesNewFailure(snapshot, applied)) return { failure: "the apply would fail" };
-  const changesCreation = prepared.object !== snapshot.object && proposal.leaving !== "install-only";
-  if (changesCreation && breaksObjectCreation(snapshot, prepared))
+  const changesCreation = edited.object !== snapshot.object && proposal.leaving !== "install-only";
+  if (changesCreation && breaksObjectCreation(snapshot, edited))
     return { failure: "the object could not be created on an empty cluster" };
   if (!reachesIntent(dispute, proposal, applied, state.object))
     return { failure: "the apply would not end with that value" };
@@ -108,15 +106,6 @@ export function simulateResolution(
       return readsOwnValue || proposal.leaving === "create-only" ? "ignored" : playLaterEdit(dispute, followUp);
     },
   };
-}
-
-/** The simulation assumes that a pipeline fills in the hidden values that a proposal leaves out. Its caveat says so. */
-function withWithheldValues(snapshot: Snapshot, { withheld }: Proposal): Snapshot {
-  if (withheld === undefined) return snapshot;
-  const { object, kind } = snapshot;
-  const write = (manifest: Value, { path, value }: FieldValueWrite): Value =>
-    withLiveValue(manifest, { path, live: value }, kind.type);
-  return { ...snapshot, object: { ...object, value: withheld.reduce(write, object.value) } };
 }
 
 /**

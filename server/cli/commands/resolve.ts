@@ -141,6 +141,7 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
     resolutions: {
       tries,
       choose,
+      isNamed: (finding) => findChoice(choices, finding) !== undefined || answers.has(identifyField(finding)),
       verifiesResult: true,
       mergesPatches: true,
       sharesEdits: output === "text",
@@ -249,6 +250,8 @@ function findChoiceProblem(
     const made = dispute.resolutions.find((resolution) => resolution.intent === dispute.chosen);
     const leavesOtherwise = wantsRemoval && made?.intent === "leave" && !made.isRemoval;
     if (intent === undefined || !(leavesOtherwise || (choice !== undefined && dispute.chosen !== intent))) continue;
+    if (!leavesOtherwise && dispute.resolutions.some((one) => one.intent === intent && one.writesHiddenValue))
+      return `${intent} for ${dispute.subject} writes a hidden value, which may be a credential: name that field too`;
     const reason =
       dispute.failures.get(intent) ?? (intent === "leave" ? finding.contested?.removalObstacle : undefined);
     const offered = dispute.resolutions.map(nameChoice);

@@ -102,11 +102,9 @@ export function findChoice(choices: readonly ChoiceArgument[], finding: NamedFin
   return choices.findLast((choice) => namesField(choice, finding));
 }
 
-/** The last choice that names one of the field's managers. It does not write a hidden value: only `--choose` does. */
+/** The last choice that names one of the field's managers. */
 export function findManagerChoice(choices: readonly ChoiceArgument[], finding: Finding): ChoiceArgument | undefined {
-  const choice = choices.findLast((one) => namesManager(one, finding));
-  const offer = finding.contested?.offers.find(({ intent }) => intent === choice?.intent);
-  return offer?.writesHiddenValue ? undefined : choice;
+  return choices.findLast((one) => namesManager(one, finding));
 }
 
 export function namesManager({ text }: Pick<ChoiceArgument, "text">, { managers }: Pick<Finding, "managers">): boolean {

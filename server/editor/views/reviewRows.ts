@@ -60,6 +60,7 @@ function toChangeRow(lead: ReviewedDispute, partners: readonly ReviewedDispute[]
   const isNamedByRoot = partners.length > 0 && root.some(({ kind }) => kind !== "field");
   const isBelowRoot = hunks.every(({ path }) => isAtOrBelow(path, root));
   const diff = buildFieldDiff(hunks, isBelowRoot ? root : []);
+  const hasHiddenValue = members.some((member) => member.finding.hasHiddenDifference);
   return {
     id,
     coupledIds: partners.map((partner) => partner.id),
@@ -69,10 +70,8 @@ function toChangeRow(lead: ReviewedDispute, partners: readonly ReviewedDispute[]
     writer,
     writtenAt,
     diff,
-    isComparable:
-      diff.omittedCount > 0 ||
-      members.some((member) => member.finding.hasHiddenDifference) ||
-      hunks.some(({ kind }) => kind !== "value"),
+    isComparable: diff.omittedCount > 0 || hasHiddenValue || hunks.some(({ kind }) => kind !== "value"),
+    hasHiddenValue,
     choices,
     chosen: dispute.chosen,
     warnings: [...new Set(members.flatMap(listWarnings))],

@@ -1,5 +1,5 @@
-/** No edit writes a hidden value, unless the user has named that one value. */
-import { readFileSync } from "node:fs";
+/** A change with a hidden value is written whole or not at all, and only if the user has named its field. */
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
@@ -26,36 +26,94 @@ const setUpPod = (mine: string, theirs: string) =>
 
 const unnamedRoutes = ["fix --keep-live", "resolve --choose-all kubectl-edit=take-theirs"];
 
+const namedRoutes = ["resolve --choose FIELD=take-theirs", "fix --keep-live FIELD"];
+
 describe.each([
-  "resolve --choose-all kubectl-edit=take-theirs",
-  "resolve --choose FIELD=take-theirs",
-  "fix --keep-live FIELD",
-])("%s", (route) => {
+  ["--db-password=an-older-one", `--db-password=${password}`],
+  ["--token, an-older-one", `--token, ${password}`],
+  ["'--db=pg://app:an-older-one@old'", `'--db=pg://app:${password}@new'`],
+  ["--verbose", `--verbose, --token, ${password}`],
+])("a list with %s, which they changed", (mine, theirs) => {
+  const open = () =>
+    setUpPod(`        args: [${mine}, --workers=4]\n`, `        args: [${theirs}, --workers=8] ${hand}\n`);
+
+  test.each([...unnamedRoutes, "resolve --yes", "fix --unowned"])("is left as it is by %s", async (route) => {
+    const { run, read, text } = open();
+    const { stdout, stderr } = await run(`${route} --write`);
+    expect(read()).toBe(text);
+    expect(stdout + stderr).not.toMatch(/planted|will then succeed|kubectl patch/);
+  });
+
+  test.each(namedRoutes)("is written whole by %s", async (route) => {
+    const { run, read, text } = open();
+    const { stdout, stderr } = await run(`${route.replace("FIELD", "args")} --write`);
+    expect(read(), stdout + stderr).toBe(text.replace(mine, theirs).replace("workers=4", "workers=8"));
+    expect(stdout + stderr).toContain("writes a hidden value");
+    expect(stdout + stderr).not.toContain("planted");
+  });
+});
+
+describe.each(namedRoutes)("without a record of the last apply, %s", (route) => {
   test.each([
-    ["--db-password=#{DB}#", `--db-password=${password}`],
-    ["--db-password=an-older-one", `--db-password=${password}`],
+    ["'--db-password=#{DB}#'", `--db-password=${password}`],
     ["--token, '@@TOKEN@@'", `--token, ${password}`],
     ["'%LOGIN_FLAG%'", `--db-password=${password}`],
-    ["'--db=pg://app:((pw))@old'", `'--db=pg://app:${password}@new'`],
+    ["'--db=pg://app:((PW))@old'", `'--db=pg://app:${password}@new'`],
     ["'--token=#{A}#', '--token=#{B}#'", `--token=${password}1, --token=${password}2`],
-    ["--verbose", `--verbose, --token, ${password}`],
-  ])("keeps the items %s, and takes the rest", async (mine, theirs) => {
+  ])("does not replace the marker in %s", async (mine, theirs) => {
     const { run, read, text } = setUpPod(
-      `        args: [${mine.replace(/^--.*#$/, "'$&'")}, --workers=4]\n`,
+      `        args: [${mine}, --workers=4]\n`,
       `        args: [${theirs}, --workers=8] ${hand}\n`,
     );
     const { stdout, stderr } = await run(`${route.replace("FIELD", "args")} --write`);
-    expect(read(), stdout + stderr).toBe(text.replace("workers=4", "workers=8"));
-    expect(stdout + stderr).toContain("the apply still conflicts");
-    expect(stdout + stderr).not.toContain("planted");
+    expect(read()).toBe(text);
+    expect(stdout + stderr).toContain("the file has a placeholder there");
+  });
+});
+
+describe("a text with a password that they changed", () => {
+  const print = (word: string, pool: number, owner = ""): string =>
+    `data:\n  app.ini: |${owner}\n    password = ${word}\n    pool = ${pool}\n`;
+  const open = () => setUp(`kind: ConfigMap\n${print("changeme", 10)}`, print(password, 40, ` ${hand}`));
+
+  test.each(unnamedRoutes)("is left as it is by %s", async (route) => {
+    const { run, read, text } = open();
+    const { stdout } = await run(`${route} --write`);
+    expect(read()).toBe(text);
+    expect(stdout).not.toContain("kubectl patch");
   });
 
-  test("keeps the line of a text, and takes the rest", async () => {
-    const print = (word: string, pool: number, owner = ""): string =>
-      `data:\n  app.ini: | ${owner}\n    password = ${word}\n    pool = ${pool}\n`;
-    const { run, read, text } = setUp(`kind: ConfigMap\n${print("[[db]]", 10)}`, print(password, 40, hand));
+  test.each(namedRoutes)("is written whole by %s", async (route) => {
+    const { run, read } = open();
     const { stdout, stderr } = await run(`${route.replace("FIELD", "app.ini")} --write`);
-    expect(read(), stdout + stderr).toBe(text.replace("10", "40"));
+    expect(read(), stdout + stderr).toContain(print(password, 40));
+  });
+});
+
+describe("a password that another object has too", () => {
+  const printMap = (line: string, owner = ""): string => `data:\n  app.ini: |${owner}\n    a = 1\n    ${line}\n`;
+
+  function openBeside(other: string) {
+    const workspace = setUp(`kind: ConfigMap\n${printMap("b = 1")}`, printMap(`b = ${password}`, ` ${hand}`));
+    const text = `${workspace.text}---\napiVersion: v1\nmetadata: {name: other}\n${other}\n`;
+    writeFileSync(path.join(workspace.root, "web.yaml"), text);
+    return { ...workspace, text };
+  }
+
+  test.each(["resolve --choose-all kubectl-edit=take-theirs", ...namedRoutes])(
+    "is refused by %s if that is a Secret",
+    async (route) => {
+      const { run, read, text } = openBeside(`kind: Secret\nstringData: {word: ${password}}`);
+      const { stdout, stderr } = await run(`${route.replace("FIELD", "app.ini")} --write`);
+      expect(read()).toBe(text);
+      expect(stdout + stderr).toContain("holds the value of a Secret");
+    },
+  );
+
+  test.each([...unnamedRoutes, ...namedRoutes])("needs the field's name otherwise: %s", async (route) => {
+    const { run, read } = openBeside(`kind: ConfigMap\ndata: {password: ${password}}`);
+    await run(`${route.replace("FIELD", "app.ini")} --write`);
+    expect(read().includes(`b = ${password}`)).toBe(namedRoutes.includes(route));
   });
 });
 
@@ -75,14 +133,6 @@ test("a password that the file has already does not stop an edit of its item", a
   expect(read()).toContain(`${password}@new`);
 });
 
-test("a list whose only change is hidden is left to the user", async () => {
-  const { run, read, text } = setUpPod("        args: [--token=a]\n", `        args: [--token=${password}] ${hand}\n`);
-  expect((await run("resolve --choose args=take-theirs --write")).stderr).toContain(
-    "their change is in a hidden value",
-  );
-  expect(read()).toBe(text);
-});
-
 describe.each([
   ["changed", "        env:\n        - name: API_KEY\n          value: an-older-key\n"],
   ["added", ""],
@@ -94,15 +144,17 @@ describe.each([
           value: debug ${hand}
 `;
 
-  test.each([...unnamedRoutes, "fix --keep-live env"])(
-    "is not written by %s, unlike the one beside it",
-    async (route) => {
-      const { run, read } = setUpPod(mine, theirs);
-      const { stdout, stderr } = await run(`${route} --write`);
-      expect(read(), stdout + stderr).toContain("value: debug");
-      expect(read()).not.toContain("planted");
-    },
-  );
+  test.each([...unnamedRoutes, "resolve --choose env[LEVEL]=take-theirs"])("is not written by %s", async (route) => {
+    const { run, read } = setUpPod(mine, theirs);
+    await run(`${route} --write`);
+    expect(read()).not.toContain("planted");
+  });
+
+  test("does not hold up the one beside it", async () => {
+    const { run, read } = setUpPod(mine, theirs);
+    await run("fix --keep-live --write");
+    expect(read()).toContain("value: debug");
+  });
 
   test("is written if it is named", async () => {
     const { run, read } = setUpPod(mine, theirs);

@@ -127,13 +127,11 @@ export function describeCaveats({
   chartCaveat,
   baseCaveat,
   writesHiddenValue,
-  hiddenValueCaveat,
   removalCost,
   mayWidenAccess,
 }: Resolution): readonly string[] {
   const remarks = [
     writesHiddenValue && hiddenValueWarning,
-    hiddenValueCaveat,
     removalCost?.isAccessRule ? "decides access, so check what a new cluster allows without it" : undefined,
     mayWidenAccess && !removalCost?.isAccessRule ? "may allow more access" : undefined,
     dropsEdit ? droppedEditWords[isEditKnown ? "remark" : "doubtfulRemark"] : undefined,

@@ -6,7 +6,7 @@
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { equalPaths, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
 import { rewordFinding, selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
@@ -18,7 +18,6 @@ import type { AdvisedIntents, Dispute, Proposal, SimulationFailure } from "../..
 import {
   adviseOnDispute,
   describeContestedField,
-  describeWithheldValues,
   dropsOwnEdit,
   explainMergeObstacle,
   explainRefusedProposal,
@@ -91,7 +90,9 @@ export async function resolveDispute(
     !passed.has(intent) && !failures.has(intent) && listProposals(dispute, intent).length > 0;
   const wanted = request.choose(finding);
   const listRisky = (): readonly Intent[] =>
-    [...passed].filter(([, { choice }]) => findRefusedEffect(choice.effects, "recommended")).map(([intent]) => intent);
+    [...passed]
+      .filter(([, { choice }]) => choice.proposal.hiddenPaths ?? findRefusedEffect(choice.effects, "recommended"))
+      .map(([intent]) => intent);
   const prematureIntents: readonly Intent[] =
     finding.isForceHarmless && findUndecidedConflict(objects) !== undefined ? ["keep-mine"] : [];
   const advise = (): AdvisedIntents =>
@@ -133,7 +134,8 @@ export async function resolveDispute(
     const result = passed.get(intent);
     return result === undefined ? [] : toResolution(objects, result, intent === recommended);
   });
-  const choice = chosen && passed.get(chosen)?.choice;
+  const tried = chosen && passed.get(chosen)?.choice;
+  const choice = tried && isConsented(tried.proposal, finding, request) ? tried : undefined;
   const allFailures = new Map(failures);
   for (const intent of ["take-theirs", "leave"] as const) {
     const refusal = explainRefusedProposal(dispute, intent);
@@ -174,6 +176,13 @@ export async function resolveDispute(
     finding: { ...advised, dispute: report, contested: contested && offers && { ...contested, offers } },
     choice,
   };
+}
+
+/** Of a finding with several fields, the user must have named one that has the hidden value. */
+function isConsented({ hiddenPaths }: Proposal, finding: UnitDispute["finding"], { isNamed }: DisputeRequest): boolean {
+  if (hiddenPaths === undefined || isNamed === undefined) return true;
+  const fields = finding.fields?.filter((field) => hiddenPaths.some((path) => pathsOverlap(path, field))) ?? [];
+  return isNamed(fields.length > 0 ? { ...finding, fields } : finding);
 }
 
 interface IntentLimits {
@@ -222,11 +231,11 @@ function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
   if (findReasonToAsk({ dispute: choice.dispute, intent: choice.proposal.intent }, "click") !== undefined) return true;
   if (preview.files.length === 0 || selectRequiredCommands(preview.commands).length + preview.options.length > 0)
     return true;
-  const { resetsOnce, coupled, withheld } = choice.proposal;
+  const { resetsOnce, coupled, hiddenPaths } = choice.proposal;
   if (
     choice.effects.some(({ hazard }) => hazard !== "undoesChange" && hazard !== "overridesChart") ||
     resetsOnce ||
-    (coupled ?? withheld) !== undefined
+    (coupled ?? hiddenPaths) !== undefined
   )
     return true;
   const { field, leftovers } = choice.dispute;
@@ -288,7 +297,7 @@ function toResolution(
     intent,
     ...(isRemoval(proposal) && { isRemoval: true, removalCost: findCostOfProposal(dispute, proposal) }),
     mayWidenAccess: mayWidenAccess(dispute, intent),
-    needsOwnQuestion: findReasonToAsk({ dispute, intent }, "list") !== undefined,
+    needsOwnQuestion: (proposal.hiddenPaths ?? findReasonToAsk({ dispute, intent }, "list")) !== undefined,
     liveOutcome: findLiveOutcome(dispute, proposal),
     isRecommended,
     dropsEdit,
@@ -297,7 +306,7 @@ function toResolution(
     pinsValue: hasHazard(choice.effects, "pinsValue"),
     chartCaveat: selectEffects(choice.effects, "overridesChart")[0]?.text,
     baseCaveat: selectEffects(choice.effects, "overridesBase")[0]?.text,
-    hiddenValueCaveat: proposal.withheld && describeWithheldValues(dispute, proposal),
+    ...(proposal.hiddenPaths && { writesHiddenValue: true }),
     sharedFileCaveat: selectEffects(choice.effects, "otherUnits")[0]?.text,
     coupledPaths,
     deletedPaths,

@@ -106,7 +106,11 @@ async function resolveDisputes(
     const choicesByObject = groupBy(listChoices(resolved), ({ object }) => object);
     for (const [index, { target, choice }] of resolved.entries()) {
       if (choice === undefined && choicesByObject.get(target.object)?.some((other) => implies(other, target)))
-        resolved[index] = await resolveDispute(objects, target, { ...request, choose: () => intent });
+        resolved[index] = await resolveDispute(objects, target, {
+          ...request,
+          choose: () => intent,
+          isNamed: () => true,
+        });
     }
   }
 }

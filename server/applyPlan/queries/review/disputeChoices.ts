@@ -60,7 +60,7 @@ export async function chooseUnasked(
   const resolved = await resolveDispute(
     unitObjects,
     target,
-    { tries: "needed", choose: () => wanted, policy },
+    { tries: "needed", choose: () => wanted, isNamed: () => false, policy },
     earlier,
   );
   const { choice, finding } = resolved;

@@ -7,7 +7,7 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { createDispute, findDisputeAt, findDisputeOfField } from "../../resolutions/dispute.ts";
-import { withoutHiddenValues } from "../../resolutions/hiddenWrites.ts";
+import { markHiddenWrites } from "../../resolutions/hiddenWrites.ts";
 import type { Dispute, DisputeChoice } from "../../resolutions/model.ts";
 import { explainRefusedProposal, listProposals } from "../../resolutions/proposals.ts";
 import { chooseForKeepLive } from "../../resolutions/unasked.ts";
@@ -32,19 +32,19 @@ export function chooseLiveValue(
 ): DisputeChoice | { readonly refusal: string } | "dropsOwnEdit" | "widensAccess" | "setByCluster" | "isHidden" {
   const dispute = findDisputeOfLiveValue(snapshot, field, isNamed(field));
   const intent = isNamed(field) ? "take-theirs" : chooseForKeepLive(dispute);
-  if (intent === undefined && listProposals(dispute, "take-theirs")[0]?.writesHiddenValue) return "isHidden";
+  if (intent === undefined && listProposals(dispute, "take-theirs")[0]?.hiddenPaths) return "isHidden";
   if (intent === undefined) return mayWidenAccess(dispute, "take-theirs") ? "widensAccess" : "dropsOwnEdit";
   const refusal = explainRefusedProposal(dispute, intent);
   if (refusal !== undefined) return { refusal };
   // A dispute proposes no write for a single field that the file lacks.
   const isPlainWrite = field.sent === undefined;
-  const plainWrite = withoutHiddenValues(snapshot, { intent, writes: [{ path: field.path, value: field.live }] });
+  const plainWrite = markHiddenWrites(snapshot, { intent, writes: [{ path: field.path, value: field.live }] });
   const [proposal = isPlainWrite ? plainWrite : undefined] = listProposals(dispute, intent);
   if (proposal === undefined) return "setByCluster";
-  if (proposal.writesHiddenValue && !isNamed(field)) return "isHidden";
+  if (proposal.hiddenPaths && !isNamed(field)) return "isHidden";
   const partners = (proposal.coupled ?? []).flatMap((path) => findDisputeOfField(snapshot, path) ?? []);
   return partners.every((partner) => isNamed(partner.field) || chooseForKeepLive(partner) === intent)
-    ? { dispute, proposal }
+    ? { dispute, proposal, isUnnamed: !isNamed(field) }
     : "dropsOwnEdit";
 }
 

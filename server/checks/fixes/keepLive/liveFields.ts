@@ -37,7 +37,6 @@ import { isSameStoredValue } from "../../../../shared/ownership/prediction/three
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { findWriteRefusal } from "../../resolutions/editGate.ts";
-import { withoutHiddenValues } from "../../resolutions/hiddenWrites.ts";
 import type { DisputeChoice } from "../../resolutions/model.ts";
 import { chooseLiveValue, type LiveField } from "./liveChoice.ts";
 import { findNamedPaths } from "./namedPaths.ts";
@@ -260,8 +259,7 @@ function toLiveField(
 
 /** Returns the reason why a live value must not be written to the file even on request; undefined if there is none. */
 function findObstacle(snapshot: Snapshot, { path, live }: LiveField): string | undefined {
-  const { writes = [] } = withoutHiddenValues(snapshot, { intent: "take-theirs", writes: [{ path, value: live }] });
-  const refusal = findWriteRefusal(snapshot, writes);
+  const refusal = findWriteRefusal(snapshot, [{ path, value: live }]);
   if (refusal !== undefined) return refusal;
   if (isInjectedCertificate(snapshot, path)) return "it is an injected certificate, which fits only this cluster";
   return serverWrittenPattern.test(printPath(path))
