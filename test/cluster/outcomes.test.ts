@@ -73,6 +73,8 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   test.each([
     ["required", '{{ required "set the host" .Values.host }}'],
     ["a missing map", "{{ .Values.ingress.host }}"],
+    ["a function that this Helm lacks", "{{ functionOfTomorrow 1 }}"],
+    ["a function's own error", "{{ div 1 0 }}"],
   ])("%s is reported at the template", async (_, template) => {
     const project = createChart(helm, { "chart/templates/guard.yaml": `# host\n# ${template}\n` });
     expect((await project.tryHelm("template shop chart -f prod.yaml")).code).toBe(1);
@@ -89,7 +91,6 @@ test.each([
     '{{ if semverCompare "<9" .Capabilities.KubeVersion.Version }}{{ fail "too old" }}{{ end }}',
     "--values prod.yaml",
   ],
-  ["Helm's version", "{{ functionOfTomorrow 1 }}", "--values prod.yaml"],
   ["whether the release exists", '{{ if .Release.IsUpgrade }}{{ fail "install only" }}{{ end }}', "--values prod.yaml"],
   ["the stored values", '{{ required "set the host" .Values.host }}', "--strict"],
   ["a variable in the values", '{{ if ne .Values.a "one" }}{{ fail "a is wrong" }}{{ end }}', "--values variable.yaml"],

@@ -109,10 +109,15 @@ test.each([
   expect(output).toContain(maskedText);
 });
 
-test.each<[string, Readonly<Record<string, string>>]>([
-  ["kubectl", { "app/kustomization.yaml": "secretGenerator: [{name: db, literals: [a=b, a=c]}]\n" }],
+test.each<[string, string, Readonly<Record<string, string>>]>([
+  [
+    "kubectl",
+    "will fail if it is deployed: ",
+    { "app/kustomization.yaml": "secretGenerator: [{name: db, literals: [a=b, a=c]}]\n" },
+  ],
   [
     "helm",
+    "Not checked: ",
     {
       "app/kustomization.yaml": "helmGlobals: {chartHome: .}\nhelmCharts: [{name: chart, releaseName: db}]\n",
       "app/chart/Chart.yaml": "apiVersion: v2\nname: chart\nversion: 1.0.0\n",
@@ -120,8 +125,8 @@ test.each<[string, Readonly<Record<string, string>>]>([
       "app/chart/templates/check.yaml": "{{ newFunction }}",
     },
   ],
-])("the plan and JSON have the whole reason why %s fails", async (tool, files) => {
-  expect(await check("-R -f app", files)).toMatch(new RegExp(`${tool} says: .*will succeed: 1 not checked`, "s"));
+])("the plan and JSON have the whole reason why %s fails", async (tool, verdict, files) => {
+  expect(await check("-R -f app", files)).toContain(`${verdict}${tool} says: `);
   const json = await check("-R -f app -o json", files);
   expect(json).toContain(`${tool} says: `);
   expect(json).not.toContain(`${tool} fails`);

@@ -57,6 +57,7 @@ export function toWorkspaceOptions(
     disk: filesOptions,
     catalog: {
       env: createToolEnvironment(options, environment),
+      isBuiltByKubectl: options.deployCommand?.tool === "kubectl",
       sources: createCliSourceResolver(options, environment, roots, typedChart),
     },
     ...(options.live === undefined ? { cluster: loadCluster } : {}),

@@ -5,6 +5,7 @@ import { findIndexedObjects, type WorkspaceFiles } from "../../io/files/public.t
 import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
+import type { RenderContext } from "../render/renderer.ts";
 import { createOpenFileUnitQueries } from "./fileRenderings.ts";
 import { createIndirectUnitDiscovery } from "./indirectUnits.ts";
 import type { UnitCatalog, UnitReleaseReader } from "./model.ts";
@@ -15,7 +16,7 @@ import { createUnitFinder, type OverlaySelection } from "./unitFinder.ts";
 import { createUnitRenderer } from "./unitRenderer.ts";
 import { createUnindexedUnit } from "./units.ts";
 
-export interface CatalogOptions extends OverlaySelection, RenderCaches {
+export interface CatalogOptions extends OverlaySelection, RenderCaches, Pick<RenderContext, "isBuiltByKubectl"> {
   /** The environment used to find kubectl and helm. Defaults to the process's environment. */
   readonly env?: NodeJS.ProcessEnv;
   /** Finds remote charts and bases. Without it they are not checked. */

@@ -12,16 +12,21 @@ import {
   toSlashes,
 } from "../../io/files/public.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
-import { withoutCertainty } from "../render/refusals.ts";
+import { withDoubt, withoutCertainty } from "../render/refusals.ts";
 
 interface FailureContext {
   readonly root: string;
   readonly open: ReadonlyMap<string, string> | undefined;
-  /** Set if the deployer may get different files from the ones that were rendered locally. */
-  readonly isSourceUncertain?: true;
+  /** How the deployer's inputs may differ from the ones that were rendered locally. */
+  readonly sourceDoubt?: string;
 }
 
-const hasPlaceholder = (name: string): boolean => name.includes("$") || nameContainsPlaceholder(name);
+async function findPathDoubt(missingPath: string | undefined, root: string): Promise<string | undefined> {
+  if (missingPath === undefined) return undefined;
+  const name = missingPath.replace(root, "");
+  if (name.includes("$") || nameContainsPlaceholder(name)) return "a variable in the path";
+  return (await mayBeMissingOnlyHere(missingPath, root)) ? "that only this checkout lacks it" : undefined;
+}
 
 /**
  * Returns the rendering with its doubtful failures marked as uncertain. Also adds the text of the file at which a
@@ -29,7 +34,7 @@ const hasPlaceholder = (name: string): boolean => name.includes("$") || nameCont
  */
 export async function confirmFailures(
   rendering: Rendering,
-  { root, open, isSourceUncertain }: FailureContext,
+  { root, open, sourceDoubt }: FailureContext,
 ): Promise<Rendering> {
   const { refusal, leftOut } = rendering;
   if (![refusal, ...(leftOut ?? [])].some((problem) => problem?.failure !== undefined)) return rendering;
@@ -48,10 +53,9 @@ export async function confirmFailures(
       const message = `${toSlashes(path.relative(root, submodule))} is a submodule that is not checked out`;
       return { ...withoutCertainty(problem), message, nextStep: "Run git submodule update --init --recursive" };
     }
-    const isPathUncertain =
-      missingPath !== undefined &&
-      (hasPlaceholder(missingPath.replace(root, "")) || (await mayBeMissingOnlyHere(missingPath, root)));
-    if (isSourceUncertain || isPathUncertain || rendering.staleSources !== undefined) return withoutCertainty(problem);
+    const doubt =
+      sourceDoubt ?? (await findPathDoubt(missingPath, root)) ?? (rendering.staleSources && "an outdated download");
+    if (doubt !== undefined) return withDoubt(problem, doubt);
     const text = files.get(file) ?? open?.get(file) ?? (await readSavedText(file));
     if (text === undefined) return problem;
     files.set(file, text);

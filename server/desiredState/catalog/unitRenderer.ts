@@ -119,7 +119,7 @@ export function createUnitRenderer(
       path: getUnitEntryFile(unit),
       deployer: unit.deployer,
       ...(record.isPinned && { isPinned: true }),
-      ...(record.checkDeployer && !record.isSourceUncertain && { deployerFindings: record.checkDeployer(rendering) }),
+      ...(record.checkDeployer && !record.sourceDoubt && { deployerFindings: record.checkDeployer(rendering) }),
       referencedObjects: record.referencedObjects,
       ...(record.releasesById.size > 0 && { declaredReleases: [...record.releasesById.values()] }),
       deployerInputs: new Set(texts.keys()),

@@ -41,7 +41,7 @@ export interface RenderRecord {
   readonly omissionsByMessage: Map<string, RenderProblem>;
   readonly releasesById: Map<string, DeclaredRelease>;
   readonly revisions: LocalRevisions;
-  isSourceUncertain?: true;
+  sourceDoubt?: string;
   isPinned?: true;
   gitSource?: GitSource;
   /**
@@ -188,8 +188,8 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     unsavedTexts: open,
     hasUnknownVariables,
     parentObject: ancestorUnits[0]?.deployer?.value,
-    markSourceUncertain() {
-      record.isSourceUncertain = true;
+    markSourceUncertain(doubt) {
+      record.sourceDoubt = doubt;
     },
     markPinned() {
       record.isPinned = true;
@@ -197,7 +197,7 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     markGitSource(source, lacksIgnored) {
       record.gitSource = {
         ...source,
-        isIgnored: lacksIgnored && !record.isSourceUncertain ? revisions.isIgnored : undefined,
+        isIgnored: lacksIgnored && !record.sourceDoubt ? revisions.isIgnored : undefined,
         // A download or a pinned revision already has the committed line endings. Only files in the working tree may
         // have been converted.
         findCrlfHandling: async (file) => (isWithin(file, repository.top) ? revisions.findCrlfHandling(file) : "kept"),

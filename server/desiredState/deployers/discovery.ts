@@ -86,8 +86,9 @@ export interface UnitWorkspace {
   findAppliedObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
   /**
    * Records that the deployer may get other files than those that are rendered, so that no render failure is certain.
+   * `doubt` is worded to follow "the cause may be".
    */
-  markSourceUncertain(): void;
+  markSourceUncertain(doubt: string): void;
   /**
    * Records that a source is a tag or commit of this repository, so that the working tree does not show what is
    * deployed.

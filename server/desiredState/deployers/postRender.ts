@@ -8,6 +8,7 @@ import { createInMemoryManifestFile } from "../render/kustomize/generatedFile.ts
 import type { KustomizationFields } from "../render/kustomize/layerModel.ts";
 import { assembleLocatedMap, getFields, type LocatedValue, locateGeneratedText } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
+import { findDoubtInChartOutput, throwRenderError, toRenderProblem, withDoubt } from "../render/refusals.ts";
 import type { UnitWorkspace } from "./discovery.ts";
 import { appendToListField, mergeImage, mergeListFieldByName } from "./kustomizationEdits.ts";
 import { itemsAt } from "./locatedFields.ts";
@@ -53,14 +54,19 @@ export async function runPostRenderer(
     path.join(top, ".postRenderers", "the chart's output"),
     rendering.objects,
   );
-  const postRendered = await workspace.buildKustomization(
-    { folder: path.dirname(file), top },
-    {
-      declaration: options,
-      editKustomization: (fields) => addPatchesAndImages(fields, options),
-      listResources: async () => [path.basename(file)],
-    },
-    new Map([[file, text]]),
-  );
+  const postRendered = await workspace
+    .buildKustomization(
+      { folder: path.dirname(file), top },
+      {
+        declaration: options,
+        editKustomization: (fields) => addPatchesAndImages(fields, options),
+        listResources: async () => [path.basename(file)],
+      },
+      new Map([[file, text]]),
+    )
+    .catch((error: unknown) => {
+      const problem = toRenderProblem(error);
+      return throwRenderError(withDoubt(problem, findDoubtInChartOutput(rendering, problem)));
+    });
   return { ...rendering, objects: postRendered.objects.map(restoreOriginalSources) };
 }

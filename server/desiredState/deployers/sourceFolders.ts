@@ -113,7 +113,7 @@ export async function openGitFolder(
       ? "check the repository that holds it"
       : `run the check on the branch ${ref}`;
     if (!isDefaultBranch(ref) || (url === undefined && !gitFolder.isParentsSource) || url?.includes("${"))
-      workspace.markSourceUncertain();
+      workspace.markSourceUncertain("that its source is another branch or repository");
     throwFailureAt(
       errorLocation,
       `${gitFolder.path} is not in this repository`,
@@ -184,7 +184,7 @@ async function checkSubmodules(
   const submodules = readsSubmodules === undefined ? [] : await listMissingSubmodules(top);
   // In a fetched checkout, any render failure may be caused by a missing submodule, so none is certain. In the working
   // tree, `confirmFailures` detects that cause from the missing file's path.
-  if (submodules.length > 0 && remote !== undefined) workspace.markSourceUncertain();
+  if (submodules.length > 0 && remote !== undefined) workspace.markSourceUncertain("a submodule that was not fetched");
   for (const submodule of submodules) {
     const problem = createRenderProblemAt(
       errorLocation,

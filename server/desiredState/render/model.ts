@@ -447,6 +447,8 @@ export interface CertainFailure {
   readonly detail?: string;
   /** Set if the chart and its values are valid, but the chart stops the release because of the result of a `lookup`. */
   readonly isGuard?: true;
+  /** Set if Helm fails while it loads the chart, so that no values and no other operation can help. */
+  readonly precedesValues?: true;
   /**
    * The kind that a `lookup` asks for, if the cluster does not serve that kind. `withClusterProblems` checks that
    * nothing installs the kind's CRD before Helm renders.

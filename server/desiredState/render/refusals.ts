@@ -74,6 +74,31 @@ export function withoutCertainty({ failure: _, ...problem }: RenderProblem): Ren
   return problem;
 }
 
+/**
+ * Turns a failure into a gap, if there is a `doubt`: something that only this check has or lacks, and that may have
+ * caused the failure. It is worded to follow "the cause may be".
+ */
+export function withDoubt(problem: RenderProblem, doubt: string | undefined): RenderProblem {
+  if (doubt === undefined || problem.failure === undefined) return problem;
+  return { ...withoutCertainty(problem), message: `${problem.message.replace(/\.$/, "")} (the cause may be ${doubt})` };
+}
+
+/** Names what is unknown about a chart's objects, if that may be why kustomize has refused them. */
+export function findDoubtInChartOutput(
+  { objects, leftOut = [] }: Rendering,
+  { message }: RenderProblem,
+): string | undefined {
+  const isRead = (pointer: string): boolean =>
+    /^\/(?:apiVersion|kind|metadata\/name(?:space)?)$/.test(pointer) || message.includes(pointer);
+  const input = objects
+    .flatMap(({ unknownInputs = [] }) => unknownInputs)
+    .find(
+      ({ fields, incomplete, decidesExistence }) => decidesExistence || incomplete.length > 0 || fields.some(isRead),
+    );
+  if (input !== undefined) return input.name;
+  return leftOut.some(({ kinds }) => kinds?.length !== 0) ? "objects of the chart that were not rendered" : undefined;
+}
+
 /** Returns the refusal of a caught `RenderError` error, and rethrows any other error. */
 export function toRenderProblem(error: unknown): RenderProblem {
   if (error instanceof RenderError) return error.refusal;

@@ -36,6 +36,8 @@ export interface RenderContext {
   readonly tracedText?: string | undefined;
   /** Set if a deployer gets the files from Git, which limits what may be read. */
   readonly gitSource?: GitSource | undefined;
+  /** Set if the user's command is `kubectl apply -k`, which has none of kustomize's flags for plugins and charts. */
+  readonly isBuiltByKubectl?: boolean;
   /** Set if `open` holds an edit that is only being tried. */
   readonly isTrial?: true;
   /** The files of `open` that count even if the disk lacks them, as those of an earlier commit do. */

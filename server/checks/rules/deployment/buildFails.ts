@@ -11,9 +11,9 @@ import type { UnitRule } from "../rule.ts";
  * It is an error if you name the overlay, chart or file, or something deploys it. It is a warning for an overlay that
  * was only found in a folder, and for a suspended Flux object.
  *
- * It is reported only if the real deployment must fail too. It is "not checked" instead if the failure may come from a
- * `lookup`, from values that were not read, from another version of the tool, or from a file that only this checkout
- * lacks: one that Git ignores, or one in a submodule or a sparse checkout.
+ * Whatever kustomize or Helm refuses here is reported. It is "not checked" instead, with that cause, if the failure may
+ * come from a `lookup`, from values that were not read, from a controller's version of the tool, or from a file that
+ * only this checkout lacks: one that Git ignores, or one in a submodule or a sparse checkout.
  *
  * What to do: correct the line. If your pipeline passes more values to Helm, give them to the check too.
  */

@@ -60,7 +60,7 @@ export const applicationDiscovery: UnitDiscovery = {
   async render({ value, deployer, name }, object, workspace) {
     const { rejection } = deployer === undefined ? await expandApplicationSet(object.value, workspace.repository) : {};
     if (rejection !== undefined) {
-      if (workspace.hasUnknownVariables) workspace.markSourceUncertain();
+      if (workspace.hasUnknownVariables) workspace.markSourceUncertain("a variable whose value is not known");
       throwFailureAt(
         locateRejection(object, rejection),
         `ApplicationSet ${name} ${rejection.reason}`,

@@ -98,7 +98,8 @@ export async function requireChart(
   if (workspace.unsavedTexts.has(chartFile) || (await pathExists(chartFile))) return;
   // If the repository has no Git remote to compare `repoURL` with, the local folder is only assumed to be the
   // Application's source.
-  if (remote === undefined && workspace.repository.remoteUrls.length === 0) workspace.markSourceUncertain();
+  if (remote === undefined && workspace.repository.remoteUrls.length === 0)
+    workspace.markSourceUncertain("that its source is another repository");
   const nextStep = "Correct the path, or remove the helm options";
   throwFailureAt(pathField, `${pathField.value} has no Chart.yaml`, nextStep, { missingPath: chartFile });
 }

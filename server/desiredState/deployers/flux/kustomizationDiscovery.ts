@@ -106,6 +106,7 @@ export const kustomizationDiscovery: UnitDiscovery = {
       listResources,
       loadsOutsideRoot: true,
       toolWithoutPlugins: "Flux",
+      rewritesKustomization: true,
     });
     const rendering = await substituteVariables(
       relocateToDeclaringField(builtRendering, folder, pathField),

@@ -141,7 +141,8 @@ async function readValuesReference(
   if (dataField === undefined) {
     // The failure is uncertain if the ConfigMap has no `data`, since a controller may fill it, or if the key contains a
     // variable.
-    if (fieldAt(configMap, "data") === undefined || valuesKey.includes("${")) workspace.markSourceUncertain();
+    if (fieldAt(configMap, "data") === undefined || valuesKey.includes("${"))
+      workspace.markSourceUncertain("a variable, or data that a controller adds");
     const field = fieldAt(reference, "valuesKey") ?? fieldAt(reference, "name") ?? reference;
     throwFailureAt(field, `the ConfigMap ${name} has no key ${valuesKey}`, "Correct valuesKey, or set optional: true");
   }

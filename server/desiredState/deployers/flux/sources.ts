@@ -83,7 +83,7 @@ export async function openSourceFolder(
   const kind = stringAt(reference, "kind") ?? "GitRepository";
   if (kind !== "GitRepository") {
     // The pipeline that builds an image or fills a bucket may add files.
-    workspace.markSourceUncertain();
+    workspace.markSourceUncertain(`that the ${kind} has other files than this repository`);
     const folder = await findLocalFolder(reference, sourcePath, repository);
     if (folder !== undefined) return { folder, top: repository.top };
     throwRenderErrorAt(
@@ -115,7 +115,8 @@ export async function openSourceFolder(
       "Check the included repository itself",
       "remote",
     );
-  if (listAt(spec, "include").length > 0 || reference !== declaredPath.reference) workspace.markSourceUncertain();
+  if (listAt(spec, "include").length > 0 || reference !== declaredPath.reference)
+    workspace.markSourceUncertain("files that its source takes from another");
   const ref = refKey === undefined ? "master" : stringAt(spec, "ref", refKey);
   return openGitFolder(
     {

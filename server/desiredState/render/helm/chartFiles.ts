@@ -23,7 +23,7 @@ import {
 import { packTgzArchive, sha256, unpackTgzArchive } from "../../../io/remoteSources/public.ts";
 import { describeReadError } from "../kustomize/inputFiles.ts";
 import { hasLocalCrlf } from "../lineEnds.ts";
-import { RenderError, type RenderProblem } from "../model.ts";
+import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
 import { throwRenderError, toReadProblem } from "../refusals.ts";
 
 export interface ChartFile {
@@ -159,7 +159,8 @@ export function createChartReader(
       if (!name.startsWith("../") && !isArchive(name) && !chartFiles.has(name) && !refusalsByName.has(name))
         chartFiles.set(name, { file, content: await readContent(file) });
     }
-    if (!chartFiles.has("Chart.yaml")) throwChartFileError("broken", location, "has no Chart.yaml");
+    if (!chartFiles.has("Chart.yaml"))
+      throwChartFileError("broken", location, "has no Chart.yaml", { missingPath: path.join(location, "Chart.yaml") });
     const readsFiles =
       refusalsByName.size > 0 &&
       [...chartFiles.values()].some(({ content, isPacked }) => !isPacked && content.includes(".Files"));
@@ -266,6 +267,11 @@ function runDiskOperation<T>(file: string, operation: () => Promise<T>): Promise
   );
 }
 
-function throwChartFileError(code: RenderProblem["code"], file: string, reason: string): never {
-  throw new RenderError(code, `${path.basename(file)} ${reason}`, file);
+function throwChartFileError(
+  code: RenderProblem["code"],
+  file: string,
+  reason: string,
+  failure?: CertainFailure,
+): never {
+  throw new RenderError(code, `${path.basename(file)} ${reason}`, file, { failure });
 }

@@ -9,9 +9,14 @@ import type { Range } from "../../../../shared/manifest/model.ts";
 import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import type { FileRange, IdleHook, Rendering, RenderProblem } from "../model.ts";
-import { throwRenderError } from "../refusals.ts";
+import { throwRenderError, withDoubt } from "../refusals.ts";
 import { type RenderingBaseline, rulesOutRandomValues } from "./baseline.ts";
-import { hasUnresolvedValues, judgeHelmFailure, unansweredLookupMessage } from "./certainFailures.ts";
+import {
+  hasUnresolvedValues,
+  judgeHelmFailure,
+  unansweredLookupMessage,
+  unresolvedValueDoubt,
+} from "./certainFailures.ts";
 import {
   type Chart,
   type ChartScope,
@@ -44,7 +49,12 @@ import {
   type UnknownChartInput,
 } from "./unknownInputs.ts";
 import { findUnterminatedTexts } from "./unterminatedTexts.ts";
-import { isValuesSchemaFailure, isValuesSchemaFile, parseValuesSchemaViolations } from "./valuesSchema.ts";
+import {
+  isValuesSchemaFailure,
+  isValuesSchemaFile,
+  makeOfflineSchema,
+  parseValuesSchemaViolations,
+} from "./valuesSchema.ts";
 import { confirmUnchangedFields, hasStandInAt } from "./withheldValues.ts";
 import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
@@ -264,6 +274,11 @@ async function renderOutput(
   let errors: RenderedOutput["errors"] = [];
   if ("stderr" in result && validatesSchema && isValuesSchemaFailure(result.stderr)) {
     errors = parseValuesSchemaViolations(result.stderr, inputs);
+    if (errors.length === 0 && schemas.every((file) => makeOfflineSchema(file).isUnchanged)) {
+      const message = "Helm cannot validate the values against values.schema.json";
+      const nextStep = "Run helm lint for the reason, and correct the file";
+      throwRenderError({ code: "failed", message, ...chart.declaredAt, nextStep, failure: { precedesValues: true } });
+    }
     if (errors.length === 0) notes.push("values.schema.json was not checked: Helm cannot use it offline");
     errors = errors.filter(({ keys }) => !hasStandInAt(keys, inputs));
     const unvalidatedResult = await run({ edits });
@@ -271,7 +286,9 @@ async function renderOutput(
     if ("stderr" in unvalidatedResult && firstError !== undefined) {
       const { message, file, range } = firstError;
       const problem = { code: "failed", message, file, range, nextStep: "Correct or remove the value" } as const;
-      throwRenderError(hasUnresolvedValues(inputs) ? problem : { ...problem, failure: {} });
+      throwRenderError(
+        withDoubt({ ...problem, failure: {} }, hasUnresolvedValues(inputs) ? unresolvedValueDoubt : undefined),
+      );
     }
     result = unvalidatedResult;
   }

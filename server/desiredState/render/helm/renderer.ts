@@ -8,10 +8,11 @@ import { parseYamlDocumentAt } from "../../../../shared/manifest/setValue.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";
 import { refuseLockedFile } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
-import { toRenderProblem, withoutCertainty } from "../refusals.ts";
+import { toRenderProblem, withDoubt } from "../refusals.ts";
 import { flagValuesName, type RenderContext, type Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
+import { hasOtherHelm } from "./certainFailures.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
 import { createChartReader, getChartFileText, isInChartFile } from "./chartFiles.ts";
 import { findChartSecrets, listValuesWithoutSecret } from "./chartSecrets.ts";
@@ -146,11 +147,9 @@ export function createChartRenderer(): ChartRenderer {
   async function renderRelease(requestedRelease: Release, options: ChartOptions): Promise<Rendering> {
     const remoteDeclaration = requestedRelease.remote?.declaredAt;
     let files: Rendering["files"] = new Map(remoteDeclaration && [[remoteDeclaration.file, remoteDeclaration.text]]);
-    /**
-     * Whether the real Helm may get another chart, other values or another operation, so that a failure here proves
-     * nothing.
-     */
-    let hasGuessedInputs = false;
+    /** How the real Helm's chart may differ from this one, so that a failure here proves nothing. */
+    let chartDoubt: string | undefined;
+    let isOperationGuessed = false;
     let mayReuseValues = false;
     try {
       const loadOptions = {
@@ -190,15 +189,14 @@ export function createChartRenderer(): ChartRenderer {
       files = collectSourceFileTexts(loadedInputs);
       if (flagValues !== undefined) files = new Map(files).set(flagValuesName, flagValues);
       for (const template of templates.values()) refuseLockedFile(template.file, getChartFileText(template));
-      hasGuessedInputs = (mayBeInstall && hasRelease === undefined) || chart.leftOut.length > 0;
-      // The copy in a release may lack an undeclared library chart.
-      hasGuessedInputs ||= release.remote?.source.kind === "installed";
+      isOperationGuessed = mayBeInstall && hasRelease === undefined;
+      if (chart.leftOut[0] !== undefined) chartDoubt = `that ${chart.leftOut[0].message}`;
+      if (release.remote?.source.kind === "installed") chartDoubt = "a library chart that the release does not hold";
       // Only the plain helm command reuses stored values: helmfile passes --reset-values.
       mayReuseValues = storedValuesFacts.storedValues === "unread" && options.isHelmCommand !== false;
       if (!options.trusted)
         throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", chart.declaredAt);
-      const mayBeDeployed = release.deployer !== undefined || release.operation === "template";
-      const target = mayBeDeployed ? await options.capabilities?.() : undefined;
+      const target = hasOtherHelm(release) ? await options.capabilities?.() : undefined;
       const helm = target?.helm && (await chooseHelm(target.helm, options));
       const capabilities = await resolveCapabilities(loadedInputs, target ? async () => target : options.capabilities);
       const inputs = { ...loadedInputs, capabilities, release: { ...release, ...(helm && { helm }) } };
@@ -231,9 +229,14 @@ export function createChartRenderer(): ChartRenderer {
           refusal: new RenderError("kubectl", "it was cancelled", requestedRelease.chart).refusal,
         };
       const refusal = toRenderProblem(error);
-      if (refusal.failure === undefined) return { objects: [], files, refusal };
+      if (refusal.failure === undefined || refusal.failure.precedesValues || chartDoubt !== undefined)
+        return { objects: [], files, refusal: withDoubt(refusal, chartDoubt) };
       const reusesValues = mayReuseValues && (await options.hasRelease?.().catch(() => undefined)) !== false;
-      return { objects: [], files, refusal: hasGuessedInputs || reusesValues ? withoutCertainty(refusal) : refusal };
+      const operationDoubt = isOperationGuessed
+        ? "that it was rendered as an upgrade, and may be an install"
+        : undefined;
+      const doubt = reusesValues ? "the stored values, which were not read" : operationDoubt;
+      return { objects: [], files, refusal: withDoubt(refusal, doubt) };
     }
   }
 

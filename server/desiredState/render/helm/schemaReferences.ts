@@ -1,26 +1,33 @@
 /**
- * Finds out what a reference from values.schema.json to another document means for the release. Helm follows it up to
- * 4.3.2 and 3.22.1, and refuses the chart from then on. We follow none, so the release fails or is not fully checked.
+ * Finds out what a reference from values.schema.json to another document means for the release. Some versions of Helm
+ * follow it, some refuse the chart, and some refuse only a file. We follow none, so the release fails or is not fully
+ * checked.
  */
 
 import type { RenderProblem } from "../model.ts";
+import { hasOtherHelm } from "./certainFailures.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRunChanges, HelmRunner } from "./model.ts";
 import { isExternalReference, isIdKeyword, makeOfflineSchema } from "./valuesSchema.ts";
 
-/** No file can be at this path, so a Helm that follows references reads nothing. */
-const unreadableAddress = "file:///dev/null/schema.json";
+/** Neither address can be opened, so a Helm that follows references reads nothing and connects to no host. */
+const unreadableFile = "file:///dev/null/schema.json";
+const hostlessAddress = "https:///schema.json";
+const webAddressPattern = /^https?:/i;
 const helmRefusal = "external schema $ref resolution is not supported";
 
 /**
- * Returns the schema with `unreadableAddress` for each reference that Helm surely has to load, and without the other
+ * Returns the schema with such an address for each reference that Helm surely has to load, and without the other
  * external ones. Helm then decides itself whether it reaches such a reference, and whether it refuses that.
  */
 export function makeReferenceProbe(file: ChartFile): string {
   const ownNames = new Set(["values.schema.json"]);
+  let hasWebBase = false;
   try {
     const schema: unknown = JSON.parse(getChartFileText(file), (key, value: unknown) => {
-      if (isIdKeyword(key) && typeof value === "string") ownNames.add(toDocumentName(value));
+      if (!isIdKeyword(key) || typeof value !== "string") return value;
+      ownNames.add(toDocumentName(value));
+      hasWebBase ||= webAddressPattern.test(value);
       return value;
     });
     return JSON.stringify(schema, (key, value: unknown) => {
@@ -30,7 +37,8 @@ export function makeReferenceProbe(file: ChartFile): string {
       // A bundled schema holds the documents that it refers to, and Helm has those of the standard.
       const name = toDocumentName(value);
       const mayBeAtHand = name === "" || ownNames.has(name) || /^urn:|^https?:\/\/json-schema\.org\//i.test(value);
-      return mayBeAtHand ? undefined : unreadableAddress;
+      if (mayBeAtHand) return undefined;
+      return webAddressPattern.test(value) || (hasWebBase && !URL.canParse(value)) ? hostlessAddress : unreadableFile;
     });
   } catch {
     return "{}";
@@ -54,12 +62,11 @@ export async function reportSchemaReferences(
   const gap = {
     code: "helm",
     ...chart.declaredAt,
-    message: "Helm may fail: values.schema.json is invalid or refers to other schemas, which are not fetched",
+    message: "Helm may fail: values.schema.json refers to other schemas, which are not fetched",
     nextStep: "Put those schemas into the file, or skip Helm's schema validation",
   } as const;
   // A controller has a Helm of its own, and an unknown value may switch the subchart with that schema off.
-  const hasOtherHelm = release.deployer !== undefined || release.operation === "template";
-  if (hasOtherHelm || !firstRun.validatesSchema) return [gap];
+  if (hasOtherHelm(release) || !firstRun.validatesSchema) return [gap];
   const result = await runHelm({ ...firstRun, listsExtras: false, probesReferences: true });
   if (!("stderr" in result && result.stderr.includes(helmRefusal))) return [gap];
   return [

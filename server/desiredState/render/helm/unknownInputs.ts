@@ -15,7 +15,7 @@ import {
   type UnknownTemplateInput,
 } from "../../../../shared/ownership/model/renderFacts.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
-import { findChartScopesOfFile } from "./chart.ts";
+import { type Chart, findChartScopesOfFile } from "./chart.ts";
 import { isInChartFile } from "./chartFiles.ts";
 import { findInspections, getActionId } from "./inspectedStandIns.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
@@ -32,6 +32,7 @@ import {
   startsWithKeys,
   toReleaseKeyPath,
   unknownValuePlaceholder,
+  type ValuesLayer,
 } from "./values.ts";
 
 export interface UnknownChartInput {
@@ -59,13 +60,6 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
   const { release, capabilities, layers, templates, chart } = inputs;
   const taintedInputs: UnknownChartInput[] = [];
 
-  function createReadsValuesPredicate(test: (keys: readonly string[]) => boolean): TemplateActionPredicate {
-    return ({ code }, name) =>
-      findValueReferences(code).some((keys) =>
-        findChartScopesOfFile(chart, name).some((scope) => test(toReleaseKeyPath(scope, keys))),
-      );
-  }
-
   const areValuesKnown = layers.every((layer) => layer.unknown === undefined);
   const isConditionFalse: TemplateActionPredicate = (action, name) =>
     areValuesKnown &&
@@ -87,9 +81,7 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
         isInChartFile(file, pattern) && listTemplateActions(file).some((action) => isUsedIn(action, name)),
     );
     if (!isUsed && templatedValuePaths.length === 0) return;
-    const readsTemplatedValue = createReadsValuesPredicate((keys) =>
-      templatedValuePaths.some((valuePath) => doKeyPathsOverlap(valuePath, keys)),
-    );
+    const readsTemplatedValue = createReadsPathsPredicate(chart, templatedValuePaths);
     const isTaintSource: TemplateActionPredicate = (action, name) =>
       isUsedIn(action, name) || (templatedValuePaths.length > 0 && readsTemplatedValue(action, name));
     // Template code in values cannot be edited.
@@ -143,6 +135,7 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
       flagAssignments.some((assignment) => assignment.value !== undefined && startsWithKeys(keys, assignment.keys)) ||
       !isMap(findEffectiveChartValue(layers.slice(index + 1), keys)?.locatedValue.value ?? new Map());
     const readsUnknownValue = createReadsValuesPredicate(
+      chart,
       (keys) =>
         (unknown.paths ?? [[]]).some((unknownPath) => doKeyPathsOverlap(unknownPath, keys)) && !isOverridden(keys),
     );
@@ -158,6 +151,20 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
   }
   return [...taintedInputs, ...findInspectedStandIns(inputs, isConditionFalse)];
 });
+
+function createReadsValuesPredicate(chart: Chart, test: (keys: readonly string[]) => boolean): TemplateActionPredicate {
+  return ({ code }, name) =>
+    findValueReferences(code).some((keys) =>
+      findChartScopesOfFile(chart, name).some((scope) => test(toReleaseKeyPath(scope, keys))),
+    );
+}
+
+export function createReadsPathsPredicate(
+  chart: Chart,
+  paths: readonly (readonly string[])[],
+): TemplateActionPredicate {
+  return createReadsValuesPredicate(chart, (keys) => paths.some((path) => doKeyPathsOverlap(path, keys)));
+}
 
 /** Finds what depends on the stored credentials that the chart inspects. A second run finds what merely copies them. */
 function findInspectedStandIns(
@@ -231,14 +238,22 @@ export function findValuesWithTemplateCode(
 ): readonly (readonly string[])[] {
   const hasAction = (text: string): boolean =>
     text.split("{{").some((afterBraces, index) => index > 0 && matches(afterBraces.split("}}", 1)[0] ?? ""));
+  return findValuesWithText(layers, hasAction);
+}
+
+/** Lists the key paths of the scalars and lists whose JSON matches. */
+export function findValuesWithText(
+  layers: readonly ValuesLayer[],
+  matches: (text: string) => boolean,
+): readonly (readonly string[])[] {
   const visit = (value: ChartValueNode): readonly (readonly string[])[] => {
     if (isMap(value.locatedValue.value)) return [...getChildValuesByKey(value).values()].flatMap(visit);
-    return hasAction(printJson(value.locatedValue.value))
+    return matches(printJson(value.locatedValue.value))
       ? [toReleaseKeyPath(value.layer.scope, getValueKeyPath(value))]
       : [];
   };
   return layers
-    .filter(({ content }) => hasAction(content))
+    .filter(({ content }) => matches(content))
     .flatMap(listRootValues)
     .flatMap(visit);
 }

@@ -15,6 +15,8 @@ export interface OfflineSchema {
   /** The schema without external references. It accepts every value that the original schema accepts. */
   readonly text: string;
   readonly isComplete: boolean;
+  /** Whether Helm reads `text` as it reads the original, so that a refusal of one holds for the other. */
+  readonly isUnchanged: boolean;
 }
 
 /** Whether the file is a values.schema.json. The match is case-insensitive, as some file systems are. */
@@ -51,18 +53,23 @@ export function isIdKeyword(key: string): boolean {
 export const makeOfflineSchema: (file: ChartFile) => OfflineSchema = memoize(({ content }) => {
   let isComplete = true;
   let isMonotonic = true;
+  let idCount = 0;
   const sanitize = (key: string, value: unknown): unknown => {
     if (nonMonotonicKeywords.has(key)) isMonotonic = false;
     if (typeof value !== "string") return value;
     const isExternal = isExternalReference(key, value);
     if (isExternal) isComplete = false;
+    if (isIdKeyword(key)) idCount++;
     return isExternal || isIdKeyword(key) ? undefined : value;
   };
   try {
-    const text = JSON.stringify(JSON.parse(content.toString("utf8")), sanitize);
-    return { text: isComplete || isMonotonic ? text : "{}", isComplete };
-  } catch {
-    return { text: "{}", isComplete: false };
+    const text = JSON.stringify(JSON.parse(content.toString("utf8").replace(/^\uFEFF/, "")), sanitize);
+    // An ID below the root changes what the references beside it mean.
+    return { text: isComplete || isMonotonic ? text : "{}", isComplete, isUnchanged: isComplete && idCount <= 1 };
+  } catch (error) {
+    // Helm must still refuse a file that is not JSON, but may not find a reference in it.
+    const isInvalid = error instanceof SyntaxError;
+    return { text: isInvalid ? "{" : "{}", isComplete: isInvalid, isUnchanged: isInvalid };
   }
 });
 

@@ -1,14 +1,14 @@
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { maskKustomizeError } from "../../../../shared/masking/kustomizeErrors.ts";
 import { RenderError, type RenderedObject } from "../model.ts";
-import { throwRenderError } from "../refusals.ts";
+import { throwRenderError, withDoubt } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
 import type { QueueBuild } from "./buildQueue.ts";
-import { explainCertainFailure } from "./certainFailures.ts";
+import { explainKustomizeError, findKustomizeDoubt, locateQuotedInput } from "./certainFailures.ts";
 import { collectFieldsUsedInSelectors, createSanitizedTree, type KustomizeFiles } from "./copies.ts";
 import { restoreFileNames } from "./errorText.ts";
 import { containsOnlyCrds, renderCrdFiles } from "./inProcess.ts";
-import { type KustomizeLayer, listDocuments, listKustomizeLayers } from "./layerModel.ts";
+import { type KustomizeLayer, type KustomizeReadOptions, listDocuments, listKustomizeLayers } from "./layerModel.ts";
 import { countMergeableObjects } from "./mergedTrees.ts";
 import { locateByOriginAnnotation, locateObjectsByKindAndName } from "./origins.ts";
 import type { KustomizeOutput, KustomizeRunOptions } from "./runKustomize.ts";
@@ -35,7 +35,9 @@ export interface KustomizeBuild {
 export function createKustomizeBuild(
   root: KustomizeLayer,
   queueBuild: QueueBuild,
-  options: KustomizeRunOptions & Pick<RenderContext, "sharedOutputs" | "trace" | "isTrial">,
+  options: KustomizeRunOptions &
+    Pick<RenderContext, "sharedOutputs" | "trace" | "isTrial" | "isBuiltByKubectl"> &
+    Pick<KustomizeReadOptions, "overrides">,
   digest: string,
 ): KustomizeBuild {
   const layers = [...listKustomizeLayers(root)];
@@ -83,7 +85,7 @@ export function createKustomizeBuild(
       // The plain copy concatenates manifest files, so its error does not show which file is broken. To find that file,
       // build the copy with origin annotations, which keeps the files separate.
       const perFileOutput = /object\d+\.yaml/.test(plainOutput.problem) ? await runWithOrigins() : plainOutput;
-      if (root.isComponent && !plainOutput.isToolUnavailable)
+      if (root.isComponent && !plainOutput.isToolUnavailable && !options.overrides && !options.isBuiltByKubectl)
         throw new RenderError("failed", "no kustomization uses this component", root.file);
       const { problem, shortProblem } = "problem" in perFileOutput ? perFileOutput : plainOutput;
       const layerInputs = layers.map((layer) => ({ ...layer, resources: listDocuments(layer.resources) }));
@@ -91,7 +93,15 @@ export function createKustomizeBuild(
       const code = plainOutput.isAtLimit ? "tooLarge" : plainOutput.isToolUnavailable ? "kubectl" : "failed";
       const message = restoreFileNames(maskedError, layers, repositoryRoot);
       const { refusal } = new RenderError(code, message, root.file, { shortMessage: shortProblem });
-      return throwRenderError({ ...refusal, ...explainCertainFailure(maskedError, layers) });
+      if (plainOutput.isToolUnavailable) return throwRenderError(refusal);
+      const failure = {
+        ...refusal,
+        failure: {},
+        ...locateQuotedInput(problem, layers),
+        ...explainKustomizeError(maskedError, layers),
+      };
+      const doubt = findKustomizeDoubt({ ...plainOutput, problem }, layers, options.overrides);
+      return throwRenderError(withDoubt(failure, doubt));
     },
     async locateObjects(plainObjects) {
       const matchedObjects = locateObjectsByKindAndName(await plainObjects, layers);

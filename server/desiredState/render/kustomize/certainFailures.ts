@@ -1,6 +1,6 @@
 /**
- * Recognizes the errors that every version of kustomize reports for the user's own files, and finds the line that
- * causes them.
+ * Judges kustomize's refusal of a sanitized copy. Invariant: the real build fails too, whatever the error says, unless
+ * `findKustomizeDoubt` names another possible cause. Known errors only get a better message and place.
  */
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import {
@@ -11,27 +11,56 @@ import {
   locateKey,
   parseInlineDocuments,
 } from "../locatedValues.ts";
-import type { RenderProblem } from "../model.ts";
+import type { FileRange, RenderProblem } from "../model.ts";
 import { listDuplicateKeys } from "./duplicateKeys.ts";
-import { type KustomizeLayer, listDocuments, listEntries } from "./layerModel.ts";
+import { rewrittenFileDoubt } from "./kustomizationFields.ts";
+import {
+  type DeployerBuildOptions,
+  isLayer,
+  type KustomizeLayer,
+  listDocuments,
+  listEntries,
+  listTreePaths,
+  type ReferencedFile,
+} from "./layerModel.ts";
+
+/** Names what the real build gets in another form than ours, if that may be the cause. `problem` is not masked. */
+export function findKustomizeDoubt(
+  { problem, hasCrashed }: { readonly problem: string; readonly hasCrashed?: boolean },
+  layers: readonly KustomizeLayer[],
+  overrides: DeployerBuildOptions | undefined,
+): string | undefined {
+  if (hasCrashed && overrides !== undefined) return "a bug in this version of kustomize";
+  if (overrides?.rewritesKustomization && problem.includes(" says: invalid Kustomization")) return rewrittenFileDoubt;
+  const paths = listTreePaths(layers);
+  const hasEncryptedIdentity = ({ value }: LocatedValue): boolean =>
+    [["apiVersion"], ["kind"], ["metadata", "name"]].some((keys) =>
+      /^(?:$|ENC\[)/.test(stringAt(value, ...keys) ?? ""),
+    );
+  const mayBeCause = ({ file, text, documents }: ReferencedFile): boolean =>
+    text.includes("ENC[AES256_GCM") &&
+    (problem.includes("ENC[") ||
+      documents.some(hasEncryptedIdentity) ||
+      new RegExp(`[a-z]${paths.indexOf(file)}\\.yaml`).test(problem));
+  const parts = layers.flatMap(({ resources, inputs }) => [...resources, ...inputs.values()]);
+  return parts.some((part) => !isLayer(part) && mayBeCause(part)) ? "a file that is encrypted with SOPS" : undefined;
+}
 
 /**
- * If every version of kustomize reports this error, returns the detail, next step and location to add to the render
- * problem. `problem` is kustomize's error text with Secret values masked. Its file names are still those of the
- * sanitized copy.
+ * Returns the detail, next step and location to add to the render problem, as far as the error tells them. `problem` is
+ * kustomize's error text with Secret values masked. Its file names are still those of the sanitized copy.
  */
-export function explainCertainFailure(
+export function explainKustomizeError(
   problem: string,
   layers: readonly KustomizeLayer[],
 ): Partial<RenderProblem> | undefined {
   const documents = layers.flatMap(({ resources }) => listDocuments(resources));
   const patches = layers.flatMap(listPatches);
-  const explain = (detail: string, nextStep: string, cause: LocatedValue | undefined) => {
-    // If the cause is a SOPS-encrypted document, the failure is uncertain: the fields that kustomize misses may be
-    // encrypted.
-    if (getFields(cause).has("sops")) return undefined;
-    return { failure: { detail }, nextStep, ...(cause && locateKey(cause)) };
-  };
+  const explain = (detail: string, nextStep: string, cause: LocatedValue | undefined) => ({
+    failure: { detail },
+    nextStep,
+    ...(cause && locateKey(cause)),
+  });
   const [, kind = "", name = ""] =
     /(?:id:|Id|patch) (\w{1,99})\.[^\s/]{1,300}\/(\S{1,300})\.[^\s.]+/.exec(problem) ?? [];
   const findName = (candidates: readonly LocatedValue[]): LocatedValue | undefined => {
@@ -62,7 +91,7 @@ export function explainCertainFailure(
       ({ value }) =>
         !stringAt(value, "kind") || !(stringAt(value, "metadata", "name") || stringAt(value, "kind")?.endsWith("List")),
     );
-    if (stray === undefined || getFields(stray).has("sops")) return undefined;
+    if (stray === undefined) return undefined;
     const detail = stringAt(stray.value, "kind")
       ? "this object has no metadata.name"
       : "this document is not a Kubernetes object";
@@ -84,14 +113,17 @@ export function explainCertainFailure(
       cause,
     );
   }
-  const [, pointer] = /(?:doc is missing path:|error in remove for path:) ["']?(\/[^\s"':]*)/.exec(problem) ?? [];
+  const [, operation = "", pointer] =
+    /(doc is missing path:|error in (?:remove|test) for path:|testing value) ["']?(\/[^\s"':]*)/.exec(problem) ?? [];
   if (pointer !== undefined) {
     const pathFields = patches.flatMap((patch) =>
       typeof patch.value === "string" ? patch : listItems(patch).flatMap((item) => getFields(item).get("path") ?? []),
     );
     const cause = pathFields.find(({ value }) => String(value).includes(pointer));
     return explain(
-      `a patch changes ${pointer}, which its target does not have`,
+      operation.includes("test")
+        ? `a patch tests ${pointer}, where its target has something else`
+        : `a patch changes ${pointer}, which its target does not have`,
       "Correct the path, or remove the operation",
       cause,
     );
@@ -115,6 +147,23 @@ export function explainCertainFailure(
     "Correct the name",
     findEntryName(scaled, "replicas"),
   );
+}
+
+/** Locates the first word that an error quotes in the kustomizations and their inputs, or else the file that it names. */
+export function locateQuotedInput(problem: string, layers: readonly KustomizeLayer[]): FileRange | undefined {
+  const listParts = (part: LocatedValue): readonly LocatedValue[] => [
+    part,
+    ...[...getFields(part).values(), ...listItems(part)].flatMap(listParts),
+  ];
+  const parts = layers
+    .flatMap(({ fields, inputs }) => [...fields.values(), ...listDocuments(inputs.values())])
+    .flatMap(listParts);
+  for (const [, word = ""] of problem.matchAll(/["'`]([^\s"'`]{2,300})["'`]/g)) {
+    const part = parts.find(({ value }) => value === word) ?? parts.flatMap((map) => getFields(map).get(word) ?? [])[0];
+    if (part !== undefined) return locateKey(part);
+  }
+  const file = listTreePaths(layers)[Number(/(?:object|patch|other|transformer)(\d+)\.yaml/.exec(problem)?.[1])];
+  return file === undefined ? undefined : { file, range: { start: 0, end: 0 } };
 }
 
 /** Lists the documents of a layer's patch files, and the texts of its inline patches. */

@@ -13,6 +13,11 @@ const tempFileNamePattern =
 export function findRootCause(stderr: string): string {
   const innermostError =
     stderr
+      // kubectl's logger prints the error as a quoted string.
+      .replace(
+        /"command failed" err="(.*)"$/m,
+        (_, error: string) => `"command failed" err=${error.replace(/\\(["\\])/g, "$1")}`,
+      )
       .trim()
       .split(/recursed (?:accumulation of|merging from) path '[^']{0,500}': /)
       .at(-1) ?? "";

@@ -22,7 +22,7 @@ export async function refusePlugin(entry: LocatedValue, tool: string, readInput:
   const kind = stringAt(plugin, "kind");
   if (plugin === undefined || kind === undefined) return;
   const nextStep =
-    listEncryptedSources(plugin) === undefined
+    tool !== "Flux" || listEncryptedSources(plugin) === undefined
       ? "Commit the plugin's output, and list that under resources"
       : "List the encrypted files under resources or secretGenerator, and set spec.decryption in the Flux Kustomization";
   const message = `${tool} runs no kustomize plugins, and ${kind.slice(0, 100)} is one`;

@@ -24,8 +24,14 @@ import {
   locateValue,
   locateValueOnly,
 } from "../locatedValues.ts";
-import type { FieldSource, RenderedObject, Rendering } from "../model.ts";
-import { readVersionField, throwRenderError, throwRenderErrorAt } from "../refusals.ts";
+import type { FieldSource, RenderedObject, Rendering, RenderProblem } from "../model.ts";
+import {
+  findDoubtInChartOutput,
+  readVersionField,
+  throwFailureAt,
+  throwRenderError,
+  throwRenderErrorAt,
+} from "../refusals.ts";
 import type { Renderer } from "../renderer.ts";
 import { createInMemoryManifestFile, type InMemoryManifestFile } from "./generatedFile.ts";
 import type { DeployerBuildOptions } from "./layerModel.ts";
@@ -48,6 +54,8 @@ export interface HelmChartsEntry {
 
 export interface ChartInflater {
   hasInflated(): boolean;
+  /** Names what is unknown about the charts, if that may be why kustomize has refused their objects. */
+  findDoubt(problem: RenderProblem): string | undefined;
   /** Renders a chart into an in-memory file of objects for kustomize. Throws `RenderError`. */
   inflate(entry: HelmChartsEntry): Promise<InMemoryManifestFile>;
   /**
@@ -66,18 +74,19 @@ export function createChartInflater(
   options: ChartOptions & { readonly overrides?: DeployerBuildOptions },
 ): ChartInflater {
   const { overrides, ...helmOptions } = options;
-  const restorers: ((builtRendering: Rendering) => Rendering)[] = [];
+  const inflatedCharts: { readonly rendering: Rendering; readonly generatedFile: InMemoryManifestFile }[] = [];
   let chartCount = 0;
   return {
-    hasInflated: () => restorers.length > 0,
+    hasInflated: () => inflatedCharts.length > 0,
+    findDoubt: (problem) =>
+      inflatedCharts.flatMap(({ rendering }) => findDoubtInChartOutput(rendering, problem) ?? [])[0],
     async inflate(chart) {
       const { entry, top } = chart;
-      if (overrides !== undefined && !overrides.inflatesCharts)
-        throwRenderErrorAt(
+      if (overrides === undefined ? options.isBuiltByKubectl : !overrides.inflatesCharts)
+        throwFailureAt(
           entry,
           "the tool that deploys it does not support helmCharts",
           "Deploy the chart as a release of its own",
-          "helm",
         );
       if (++chartCount > maxHelmCharts)
         throwRenderErrorAt(
@@ -109,11 +118,14 @@ export function createChartInflater(
         `${entry.text.file}:${entryPosition.line + 1}:${entryPosition.column + 1}`,
         objects,
       );
-      restorers.push((builtRendering) => restoreSourcesOfChart(builtRendering, rendering, generatedFile));
+      inflatedCharts.push({ rendering, generatedFile });
       return generatedFile;
     },
     restoreChartSources: (builtRendering) =>
-      restorers.reduce((rendering, restore) => restore(rendering), builtRendering),
+      inflatedCharts.reduce(
+        (restored, { rendering, generatedFile }) => restoreSourcesOfChart(restored, rendering, generatedFile),
+        builtRendering,
+      ),
   };
 }
 

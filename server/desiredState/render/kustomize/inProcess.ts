@@ -86,7 +86,7 @@ function hasCrdKind(object: Value): boolean {
   return stringAt(object, "kind") === "CustomResourceDefinition";
 }
 
-/** Whether a patch or replacement may target a CRD: it names that kind, or no kind. */
+/** Whether a patch, replacement or variable may select a CRD: it names that kind, or no kind. */
 function mayTargetCrds({ fields, inputs }: KustomizeLayer): boolean {
   const mayMatchCrd = (target: Value | undefined): boolean =>
     /^$|Custom|[^A-Za-z]/.test(stringAt(target, "kind") ?? "");
@@ -98,14 +98,15 @@ function mayTargetCrds({ fields, inputs }: KustomizeLayer): boolean {
     ...listValues("patchesStrategicMerge"),
     ...patchEntries.map((entry) => valueAt(entry, "patch")),
   ];
-  const targets = [...listValues("replacements"), ...documents.flat()].flatMap((replacement) =>
-    listAt(replacement, "targets"),
-  );
+  const selectors = [...listValues("replacements", "vars"), ...documents.flat()].flatMap((entry) => [
+    ...["source", "objref"].flatMap((key) => valueAt(entry, key) ?? []),
+    ...listAt(entry, "targets").map((target) => valueAt(target, "select")),
+  ]);
   return (
     documents.some(hasCrdKind) ||
     inlinePatches.some((text) => typeof text === "string" && text.includes("CustomResourceDefinition")) ||
     patchEntries.some((entry) => isMap(valueAt(entry, "target")) && mayMatchCrd(valueAt(entry, "target"))) ||
-    targets.some((target) => mayMatchCrd(valueAt(target, "select")))
+    selectors.some(mayMatchCrd)
   );
 }
 

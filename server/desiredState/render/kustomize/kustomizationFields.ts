@@ -4,8 +4,9 @@
  */
 import path from "node:path";
 import { isBlank, isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
-import type { RenderProblem } from "../model.ts";
+import { getFields, type LocatedValue, listItems, locateValueOnly } from "../locatedValues.ts";
+import { RenderError, type RenderProblem } from "../model.ts";
+import { throwRenderError, withDoubt } from "../refusals.ts";
 import { throwInputError } from "./inputFiles.ts";
 import { listEntries } from "./layerModel.ts";
 
@@ -138,12 +139,28 @@ const allowedSubKeysByKey: ReadonlyMap<string, readonly string[]> = new Map([
   ["secretGenerator", generatorKeys],
 ]);
 
-export function assertOnlySupportedKeys(fields: ReadonlyMap<string, LocatedValue>, isRoot: boolean): void {
+export const rewrittenFileDoubt = "a mistake that Flux overlooks in this file";
+
+/** `isRewritten` says that the deployer drops unknown keys before kustomize sees them. */
+export function assertOnlySupportedKeys(
+  fields: ReadonlyMap<string, LocatedValue>,
+  isRoot: boolean,
+  isRewritten: boolean,
+): void {
+  function refuseKey(key: string, owner: string, allowed: Iterable<string>, field: LocatedValue): never {
+    const spelling = [...allowed].find((name) => name.toLowerCase() === key.toLowerCase());
+    if (spelling !== undefined)
+      throwInputError("broken", `"${key}" is checked only if it is spelled "${spelling}"`, field);
+    const { refusal } = new RenderError("broken", `"${key}" is not a key of ${owner}`, locateValueOnly(field), {
+      failure: {},
+    });
+    return throwRenderError(withDoubt(refusal, isRewritten ? rewrittenFileDoubt : undefined));
+  }
   for (const [name, field] of fields) {
     const refusal = unsupportedKeyErrors.get(name);
     if (refusal !== undefined && !isBlank(field.value)) throwInputError(...refusal, field);
     if (!allowedKeys.has(name) && refusal === undefined)
-      throwInputError("broken", `"${name}" is not a key of a kustomization`, field);
+      refuseKey(name, "a kustomization", [...allowedKeys, ...unsupportedKeyErrors.keys()], field);
     // The other buildMetadata options would record paths of our temporary copy. kustomize reads them only at the root
     // of a build.
     if (
@@ -157,7 +174,7 @@ export function assertOnlySupportedKeys(fields: ReadonlyMap<string, LocatedValue
     if (allowedSubKeys === undefined) continue;
     for (const entry of isMap(field.value) ? [field] : listItems(field)) {
       for (const [key, subField] of getFields(entry))
-        if (!allowedSubKeys.includes(key)) throwInputError("broken", `"${key}" is not a key of ${name}`, subField);
+        if (!allowedSubKeys.includes(key)) refuseKey(key, name, allowedSubKeys, subField);
     }
   }
 }
@@ -179,7 +196,7 @@ export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>):
         refuseNonLists(getFields(entry), ["literals", "files", "envs"]);
       const isPathList = name === "resources" || name === "bases" || name === "components";
       if (isPathList && (typeof entry.value !== "string" || entry.value === ""))
-        throwInputError("broken", `each entry of ${name} must be a path`, entry);
+        throwInputError("broken", `each entry of ${name} must be a path`, entry, {});
     }
   }
 }

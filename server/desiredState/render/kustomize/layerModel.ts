@@ -5,6 +5,7 @@ import { collectReachable } from "../../../../shared/util/collections.ts";
 import type { GitSource } from "../../../io/files/public.ts";
 import type { DeclaredRelease } from "../declaredRelease.ts";
 import { type LocatedValue, listItems } from "../locatedValues.ts";
+import type { RenderContext } from "../renderer.ts";
 
 export type KustomizationFields = ReadonlyMap<string, LocatedValue>;
 
@@ -34,7 +35,7 @@ export interface ReferencedFile {
   readonly documents: readonly LocatedValue[];
 }
 
-export interface KustomizeReadOptions {
+export interface KustomizeReadOptions extends Pick<RenderContext, "isBuiltByKubectl"> {
   /** The repository root. Nothing outside it is read. */
   readonly top: string;
   readonly gitSource?: GitSource | undefined;
@@ -59,6 +60,8 @@ export interface DeployerBuildOptions extends Pick<KustomizeReadOptions, "loadsO
   listResources?(): Promise<readonly string[]>;
   /** The deployer's name, if it always builds with plugins disabled. */
   readonly toolWithoutPlugins?: string;
+  /** True if the deployer drops the unknown keys of the folder's own kustomization, and turns numbers into strings. */
+  readonly rewritesKustomization?: boolean;
   /** True if the deployer can build with `--enable-helm`. */
   readonly inflatesCharts?: boolean;
   /** True if the deployer passes the cluster's Kubernetes version and API versions to the charts in `helmCharts`. */

@@ -169,6 +169,7 @@ function createLayerReader(
   /** The namespace that each folder's `helmCharts` inherit from the including kustomization. */
   const namespaceByFolder = new Map<string, string | undefined>();
   const namespaceConflictFolders = new Set<string>();
+  const isPlainKubectl = options.isBuiltByKubectl === true && options.overrides === undefined;
 
   async function resolveReference({ path: name, entry }: PathReference, folder: string): Promise<string> {
     if (isRemoteReference(name)) return remoteResolver.resolve(name, entry);
@@ -224,6 +225,7 @@ function createLayerReader(
         "outside",
         `kubectl refuses ${reference.path}, which lies outside of the kustomization's folder`,
         reference.entry,
+        isPlainKubectl ? {} : undefined,
       );
     return inputReader.read(file, reference.role !== "raw", reference.entry);
   }
@@ -287,8 +289,9 @@ function createLayerReader(
     const file = path.join(folder, name);
     const { documents } = await inputReader.read(file, true, referrer);
     const [document] = documents;
-    if (document === undefined || documents.length > 1 || !isMap(document.value))
-      throw new RenderError("broken", "a kustomization is one YAML document", file);
+    if (documents.length > 1) throw new RenderError("broken", "a kustomization is one YAML document", file);
+    if (document !== undefined && !isMap(document.value))
+      throwInputError("broken", "a kustomization must be a map", file, {});
     return { file, fields: getFields(document) };
   }
 
@@ -299,14 +302,17 @@ function createLayerReader(
   ): Promise<UnresolvedLayer> => {
     const { file, fields: originalFields } = await readKustomization(folder, referrer, overrides);
     const fields = overrides?.editKustomization(originalFields) ?? originalFields;
-    const { toolWithoutPlugins } = options.overrides ?? {};
+    const { toolWithoutPlugins } = options.overrides ?? {
+      toolWithoutPlugins: isPlainKubectl ? "kubectl apply -k" : undefined,
+    };
     if (toolWithoutPlugins !== undefined)
       for (const entry of listEntries(fields, "generators", "transformers", "validators"))
         await refusePlugin(entry, toolWithoutPlugins, (name, role) => readInput({ path: name, role, entry }, folder));
-    assertOnlySupportedKeys(fields, referrer === undefined);
+    const isRewritten = overrides?.rewritesKustomization === true;
+    assertOnlySupportedKeys(fields, referrer === undefined, isRewritten);
     refuseMalformedLists(fields);
-    if (referrer !== undefined && hasNoContent(fields))
-      throw new RenderError("broken", "kustomize refuses an empty kustomization", file);
+    if (!isRewritten && hasNoContent(fields))
+      throwInputError("broken", "kustomize refuses an empty kustomization", file, {});
     for (const entry of listEntries(fields, "transformers")) await assertNotPluginTransformer(entry, folder);
     const references = listPathReferences(fields);
     const folders: (readonly [string, LocatedValue])[] = [];

@@ -11,7 +11,7 @@ import { createLatestResultCache } from "../../../io/caching/lruCache.ts";
 import { formatKindAndName } from "../../../io/files/public.ts";
 import { createChartRenderer } from "../helm/renderer.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../model.ts";
-import { addRenderOmissions, throwRenderError, toRenderProblem, withoutCertainty } from "../refusals.ts";
+import { addRenderOmissions, throwRenderError, toRenderProblem, withDoubt } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { createKustomizeBuild } from "./build.ts";
@@ -129,9 +129,8 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
       const charts = createChartInflater(helm, options);
       const toRefusedRendering = (error: unknown): Rendering => {
         const problem = toRenderProblem(error);
-        // A chart may render other objects for the real cluster, and kustomize may accept those.
-        const isUncertain = problem.code === "failed" && charts.hasInflated();
-        return { objects: [], files: new Map(), refusal: isUncertain ? withoutCertainty(problem) : problem };
+        const doubt = problem.code === "failed" ? charts.findDoubt(problem) : undefined;
+        return { objects: [], files: new Map(), refusal: withDoubt(problem, doubt) };
       };
       peakRenderCount = Math.max(peakRenderCount, ++renderCount);
       const rendering = await renderTree(folder, options, { remoteResolver: remotes, charts })

@@ -25,9 +25,14 @@ export type KustomizeOutput =
       readonly problem: string;
       readonly shortProblem?: string;
       readonly stderr?: string;
+      /** False if kustomize has read the files and refused them. */
       readonly isToolUnavailable: boolean;
+      readonly hasCrashed?: boolean;
       readonly isAtLimit?: boolean;
     };
+
+/** How kubectl, its logger and kustomize begin an error. A wrapper that finds no program ends in other ways. */
+const errorPattern = /\berror: |"command failed" err=/i;
 
 export async function runKustomize(copy: KustomizeFiles, options: KustomizeRunOptions): Promise<KustomizeOutput> {
   const buildOutput = await withPrivateFolder(copy.files, (folder) =>
@@ -67,16 +72,21 @@ async function runFirstWorkingTool(
     if (unfinished?.isAtLimit)
       return { problem: `${name} ${unfinished.reason}`, isToolUnavailable: true, isAtLimit: true };
     const rootCause = findRootCause(stderr);
+    const crash = /^panic: .*/m.exec(stderr)?.[0];
+    const isRefusal =
+      failureCode === undefined &&
+      (crash !== undefined || errorPattern.test(stderr)) &&
+      !/unknown command/.test(stderr);
     lastFailure = {
-      problem: `${name} ${unfinished?.reason ?? describeLastStderrLine(rootCause)}`,
+      problem: `${name} ${unfinished?.reason ?? describeLastStderrLine(crash ?? rootCause)}`,
       ...(failureCode === undefined && rootCause.trim() !== "" && { shortProblem: `${name} fails` }),
       stderr,
-      isToolUnavailable: failureCode !== undefined,
+      isToolUnavailable: !isRefusal,
+      hasCrashed: crash !== undefined,
     };
     // Do not try the next program after an error in the kustomization itself, since kubectl and kustomize would report
     // the same.
-    if (failureCode === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr))
-      return lastFailure;
+    if (isRefusal) return lastFailure;
   }
   return lastFailure;
 }

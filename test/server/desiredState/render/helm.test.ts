@@ -90,6 +90,29 @@ test("a value that differs on each render becomes a placeholder", async () => {
 });
 
 const web = { "shop/templates/web.yaml": deployment };
+
+const inDnsLine = "template: shop/templates/web.yaml:11:20: error calling something new";
+const unparsable = 'parse error at (shop/templates/web.yaml:11): function "new" not defined';
+const variable = "$" + "{NAME}";
+
+test.each<[error: string, release: Partial<Release>, doubt: string | undefined]>([
+  ["a wording of tomorrow", { valuesPolicy: "reset" }, undefined],
+  ["a wording of tomorrow", {}, "the stored values, which were not read"],
+  ["validation: chart.metadata.version is required", {}, undefined],
+  [unparsable, { flags: [`--set=dns=${variable}`] }, undefined],
+  [unparsable, { operation: "template" }, "another version of Helm than your deployment has"],
+  [inDnsLine, { flags: [`--set=image.tag=${variable}`] }, undefined],
+  [inDnsLine, { flags: [`--set=dns=${variable}`] }, "a variable or an encrypted text in the values"],
+  [inDnsLine, { values: [{ unknown: "Secret shop" }] }, "values from Secret shop"],
+])("Helm's refusal %j with %j is certain unless it names a doubt", async (error, release, doubt) => {
+  const program = `console.error(${JSON.stringify(`Error: ${error}`)}); process.exit(1)`;
+  const { refusal } = await renderChart(web, { program, release });
+  expect({ message: refusal?.message, isCertain: refusal?.failure !== undefined }).toEqual({
+    message: `helm says: ${error}${doubt === undefined ? "" : ` (the cause may be ${doubt})`}`,
+    isCertain: doubt === undefined,
+  });
+});
+
 test.each<[name: string, message: string, files: Readonly<Record<string, string>>, given?: Given]>([
   ["no chart", "broken: none is not there", web, { release: { chart: "/none" } }],
   [
@@ -106,7 +129,7 @@ test.each<[name: string, message: string, files: Readonly<Record<string, string>
   ],
   [
     "Helm's error",
-    "failed: helm says: execution error at (shop/templates/web.yaml:12:9): no such dns: Any",
+    "failed: helm says: execution error at (shop/templates/web.yaml:12:9): no such dns: Any (the cause may be the stored values, which were not read)",
     { ...web, "shop/values.yaml": values.replace('"Default"', '"Any"') },
   ],
   [

@@ -129,7 +129,11 @@ const refused: Readonly<Record<string, readonly [text: string, message: string, 
   "a plugin": ["validators: [web.yaml]", "plugin: validators are plugins, which are never run", "[web.yaml]"],
   "a chart": ["helmCharts: [{name: a}]", "helm: the chart a is not in charts/ and has no repo", "{name: a}"],
   "an unknown key": ["resource: [web.yaml]", 'broken: "resource" is not a key of a kustomization', "[web.yaml]"],
-  "a path in other letters": ["patches: [{Path: ../secret}]", 'broken: "Path" is not a key of patches', "../secret"],
+  "a path in other letters": [
+    "patches: [{Path: ../secret}]",
+    'broken: "Path" is checked only if it is spelled "path"',
+    "../secret",
+  ],
   "build metadata": [
     "buildMetadata: [originAnnotations]",
     "broken: its buildMetadata would write into each object where it comes from",
@@ -280,6 +284,12 @@ test.each([
     "kill -KILL $$",
     "tooLarge: kubectl was stopped by the system, or at this check's limit of 10 s of CPU",
   ],
+  [
+    "is a wrapper without a program",
+    "echo 'No version is set' >&2; exit 126",
+    "kubectl: kubectl says: No version is set",
+  ],
+  ["crashes", "printf 'panic: nil map\\n\\ngoroutine 1\\n' >&2; exit 2", "failed: kubectl says: panic: nil map"],
   ["reports an error", "echo 'error: no such patch' >&2; exit 1", "failed: kubectl says: no such patch"],
   [
     "prints endlessly",

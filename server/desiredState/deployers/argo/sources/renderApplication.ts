@@ -10,7 +10,7 @@ import {
   throwFailureAt,
   throwRenderErrorAt,
   toRenderProblem,
-  withoutCertainty,
+  withDoubt,
 } from "../../../render/refusals.ts";
 import type { RenderingWithRelease, SourceFolder, UnitWorkspace } from "../../discovery.ts";
 import { fieldAt, itemsAt, mergeLocatedValues, parseLocatedObjects, setFields } from "../../locatedFields.ts";
@@ -65,22 +65,23 @@ export async function renderApplication(
   const sources = singleSource === undefined ? multiSources : [singleSource];
   const sourceRenderings: RenderingWithRelease[] = [];
   const problems: RenderProblem[] = [];
-  const uncertainSources = new Set<LocatedValue>();
+  const doubtsBySource = new Map<LocatedValue, string>();
   for (const source of sources) {
     const rendersNothing = !stringAt(source.value, "path") && !isRegistrySource(source.value);
     if (rendersNothing && multiSources.length > 0 && valueAt(source.value, "ref")) continue;
     try {
-      const markSourceUncertain = (): void => void uncertainSources.add(source);
+      const markSourceUncertain = (doubt: string): void => void doubtsBySource.set(source, doubt);
       sourceRenderings.push(
         await renderSource({ application, source, workspace: { ...workspace, markSourceUncertain } }),
       );
     } catch (error) {
-      problems.push(uncertainSources.has(source) ? withoutCertainty(toRenderProblem(error)) : toRenderProblem(error));
+      problems.push(withDoubt(toRenderProblem(error), doubtsBySource.get(source)));
     }
   }
   // One source that fails stops the sync, whatever is unknown about the others.
   const failure = problems.find((problem) => problem.failure !== undefined);
-  if (failure === undefined && uncertainSources.size > 0) workspace.markSourceUncertain();
+  const [doubt] = doubtsBySource.values();
+  if (failure === undefined && doubt !== undefined) workspace.markSourceUncertain(doubt);
   if (sourceRenderings.length === 0) {
     const refusal =
       failure ??
