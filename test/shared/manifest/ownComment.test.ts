@@ -20,3 +20,16 @@ test.each([
 ])("when a value is removed, %s", (_, before, after) => {
   expect(removeValueFromYamlText(before, 0, ["replicaCount"])).toBe(after);
 });
+
+test.each([
+  ["names the keys after it too", "# Limits of the proxy", "PROXY_TIMEOUT: 1", true],
+  ["names a later key that has a comment of its own", "# Proxy", "# In seconds\nPROXY_TIMEOUT: 1", true],
+  ["is a label above other keys", "# Proxy settings", "TIMEOUT: 1", true],
+  ["also names a longer key", "# PROXY_SIZE and its unit", "PROXY_SIZE_UNIT: m", true],
+  ["names the whole key", "# Proxy size", "PROXY_TIMEOUT: 1", false],
+  ["is followed by another paragraph", "# Proxy", "\nPROXY_TIMEOUT: 1", false],
+])("a comment that %s", (_, comment, rest, stays) => {
+  expect(removeValueFromYamlText(`a: 1\n${comment}\nPROXY_SIZE: 5\n${rest}\n`, 0, ["PROXY_SIZE"])).toBe(
+    `a: 1\n${stays ? `${comment}\n` : ""}${rest}\n`,
+  );
+});
