@@ -206,7 +206,7 @@ const substitutionCases: readonly PlantedCase[] = [
       fluxMetadata + printPodSpec("", flux).replace("web}", `web, key: ${password}}`),
     ),
     command: "fix --keep-live selector",
-    expected: { refusal: filledRefusal },
+    expected: { refusal: "the file has a placeholder there" },
     isShown: true,
   },
 ];
@@ -376,7 +376,7 @@ const overlayCase: PlantedCase = {
   inputs: "-k app",
   opened: "app/web.yaml",
   command: takeTheirs,
-  expected: { refusal: "would copy a value from db.env, which Git ignores" },
+  expected: { refusal: "holds the value of a Secret" },
   isShown: true,
 };
 
