@@ -93,12 +93,15 @@ function matchesLastApplied(overlap: ManifestOverlap): boolean {
 /**
  * Whether an unknown manager may have taken all of the file's fields by force, which would have erased the real
  * applier's managedFields entry. This is only a possibility: the object looks the same if that manager is the applier
- * and the user has since edited all of those fields in the file.
+ * and the user has since edited all of those fields in the file, or added most of it. The values of a manager with so
+ * small a share prove nothing if they equal the file's, since Take theirs makes them so.
  */
 function mayHaveTakenFields(candidate: ApplierCandidate, evidence: ApplierEvidence): boolean {
-  const { entry, sharedFields, trackingFields } = candidate;
+  const { entry, sharedFields, trackingFields, fractionOfManifest } = candidate;
   if (findKnownManager(entry) !== undefined || trackingFields.length > 0) return false;
-  return getEntryTime(entry) > evidence.createdAt && evidence.countDifferingFields(candidate) === size(sharedFields);
+  const hasSmallShare = fractionOfManifest < 0.5 && evidence.ownedFraction < 0.5;
+  const isDoubtful = hasSmallShare || evidence.countDifferingFields(candidate) === size(sharedFields);
+  return getEntryTime(entry) > evidence.createdAt && isDoubtful;
 }
 
 function sharesFewFieldsWithLive({

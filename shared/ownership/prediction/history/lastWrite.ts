@@ -27,6 +27,7 @@ import {
 import { type HelmReleaseMetadataEntry, listHelmReleaseMetadata } from "../../owners/releaseOwnership.ts";
 import { hasDeployedManifest } from "../../owners/roles.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
+import { memoizeByHistory } from "./memoizeByHistory.ts";
 
 export interface LastWrite {
   /**
@@ -47,7 +48,11 @@ export interface LastWrite {
  * Finds the last apply that changed the object. An apply that changes nothing cannot be seen, because it does not
  * update the time of the managedFields entry.
  */
-export const findLastWrite: (snapshot: Snapshot) => LastWrite | undefined = memoize((snapshot) => {
+export function findLastWrite(snapshot: Snapshot): LastWrite | undefined {
+  return computeLastWrite(snapshot, snapshot.object);
+}
+
+const computeLastWrite = memoizeByHistory((snapshot): LastWrite | undefined => {
   const { live, applier } = snapshot;
   if (live.state !== "live" || !applier.decided || isSimulated(live)) return undefined;
   const entries = live.live.managedFields.toSorted((a, b) => (readEntryTime(b) ?? 0) - (readEntryTime(a) ?? 0));
@@ -113,10 +118,23 @@ export const hasNeverApplied: (snapshot: Snapshot) => boolean = memoize((snapsho
 });
 
 function findVanishedWrite(snapshot: Snapshot, live: LiveObject): LastWrite | undefined {
-  const { object, kind } = snapshot;
   const createdAt = readCreationTime(live);
   if (createdAt === undefined || listTrackingMetadata(snapshot).length > 0) return undefined;
-  const manifest = mergeStringDataIntoData(object.value);
+  const writeTimes = live.managedFields.map((entry) => readEntryTime(entry) ?? Number.POSITIVE_INFINITY);
+  // Entries older than the object show a restore from a backup, so its creation time says nothing of the last apply.
+  if (writeTimes.some((time) => time < createdAt)) return undefined;
+  const latest = Math.max(createdAt, ...writeTimes);
+  // The file may have got a live value only since, as by Take theirs.
+  const history = snapshot.committed?.();
+  const commit = history?.commits.find(({ committedAt }) => committedAt <= latest);
+  const versions = [snapshot.object.value, commit && history?.findVersion(commit.id)?.manifest].filter(isMap);
+  return versions.some((manifest) => mayHaveLostAllFields(snapshot, live, manifest))
+    ? { by: "vanished", entry: undefined, earliest: createdAt, latest }
+    : undefined;
+}
+
+function mayHaveLostAllFields({ kind }: Snapshot, live: LiveObject, version: Value): boolean {
+  const manifest = mergeStringDataIntoData(version);
   const paths = [...iteratePaths(computeAppliedLeafFields([manifest], kind))];
   // If this deployer had applied the file, it would still own each field whose live value equals the file's. It has no
   // entry, so any such field shows that it never applied the file.
@@ -125,11 +143,7 @@ function findVanishedWrite(snapshot: Snapshot, live: LiveObject): LastWrite | un
   // An entry that owns a top-level map itself, and not only its keys, shows that another manager created the object.
   const hasOtherCreator = (path: FieldPath): boolean =>
     path.length > 1 && live.managedFields.some(({ fields }) => has(fields, path.slice(0, 1)));
-  if (paths.some(isUnchanged) || paths.some(hasOtherCreator)) return undefined;
-  const writeTimes = live.managedFields.map((entry) => readEntryTime(entry) ?? Number.POSITIVE_INFINITY);
-  // Entries older than the object show a restore from a backup, so its creation time says nothing of the last apply.
-  if (writeTimes.some((time) => time < createdAt)) return undefined;
-  return { by: "vanished", entry: undefined, earliest: createdAt, latest: Math.max(createdAt, ...writeTimes) };
+  return !paths.some(isUnchanged) && !paths.some(hasOtherCreator);
 }
 
 /**

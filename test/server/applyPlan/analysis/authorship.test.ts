@@ -550,6 +550,15 @@ describe("managedFields", () => {
     expect(await judge(repository)).toMatchObject({ changedBy: "them" });
   });
 
+  test("a vanished entry still shows the base once another field has been given its live value", async () => {
+    const repository = createRepository(
+      printLiveRole("pods", [createEntry("kubectl-edit", "Update", 10 * minute, { ...ownedLabel, ...ownedRules })]),
+    );
+    repository.commit(-minute, roleFile("pods secrets", "former-team"));
+    repository.save(roleFile("pods secrets"));
+    expect(await judge(repository)).toMatchObject({ changedBy: "them" });
+  });
+
   test("a file that was never applied has no base, however long it has been unchanged", async () => {
     const repository = createRepository(printLiveRole("pods", [handEdit]));
     repository.commit(-minute, roleFile("pods secrets"));
