@@ -120,18 +120,10 @@ async function applyFix(host: FeatureHost, params: ApplyFixParams): Promise<void
 }
 
 /** Copies a fix's command to the clipboard without running it. */
-async function copyFixCommand({
-  text,
-  runsBeforeApply,
-  preview,
-  editedUris = [],
-}: CopyToClipboardParams): Promise<void> {
+async function copyFixCommand({ text, preview, editedUris = [] }: CopyToClipboardParams): Promise<void> {
   await revealAndSaveEdits(editedUris);
   const detail = preview?.sentences.map((sentence) => `${sentence}.`).join("\n\n");
   if (preview !== undefined && !(await confirm(preview.title, detail ?? "", "Copy Command"))) return;
   await vscode.env.clipboard.writeText(text);
-  // A button makes VS Code show the whole text instead of its first line.
-  const warning = "Run the copied command before the next apply. Otherwise that apply resets the removed field.";
-  if (runsBeforeApply) void notify(warning, { button: "Close", isWarning: true });
-  else vscode.window.setStatusBarMessage("Copied. Review it, then run it in your terminal", 10_000);
+  vscode.window.setStatusBarMessage("Copied. Review it, then run it in your terminal", 10_000);
 }

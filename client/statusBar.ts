@@ -1,7 +1,7 @@
 /**
  * Shows the server's status for the active document in the status bar, or hides the item if the document has no status.
  * While the review panel or Compare has the focus, the item shows the status of their file. Clicking the item opens
- * the status menu.
+ * the steps that are left, or else the status menu.
  */
 
 import * as vscode from "vscode";
@@ -15,6 +15,7 @@ import {
   statusNotification,
 } from "../shared/messages.ts";
 import { fitStatus, fitWords, maxLineLength } from "../shared/protocol/fitText.ts";
+import { type ReviewScope, reviewCommand, stepsFocus } from "../shared/protocol/review.ts";
 import { changesStatusUri, showChangesCommand } from "../shared/protocol/units.ts";
 import { findComparedUri } from "./comparison.ts";
 import { escapeUiText } from "./plainText.ts";
@@ -46,7 +47,7 @@ export function registerStatusBarItem(
     const [first, second] =
       changesStatus?.icon === "dataLoss" || status === undefined ? [changesStatus, status] : [status, changesStatus];
     const opensChanges = first !== undefined && first === changesStatus && !status?.needsChoice;
-    item.command = opensChanges ? showChangesCommand : toMenuCommand(sourceUri);
+    item.command = opensChanges ? showChangesCommand : (toStepsCommand(key, status) ?? toMenuCommand(sourceUri));
     if (first) renderStatus(item, first, second);
     else item.hide();
   };
@@ -66,6 +67,12 @@ export function registerStatusBarItem(
     }),
     vscode.workspace.onDidCloseTextDocument(({ uri }) => statusByUri.delete(uri.toString())),
   );
+}
+
+function toStepsCommand(uri: string | undefined, status: StatusBarState | undefined): vscode.Command | undefined {
+  if (uri === undefined || status?.unitWithSteps === undefined) return undefined;
+  const scope: ReviewScope = { uri, unit: status.unitWithSteps, focus: stepsFocus };
+  return { title: "Show the Steps", command: reviewCommand, arguments: [scope] };
 }
 
 /**

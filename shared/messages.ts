@@ -34,6 +34,8 @@ export interface StatusBarState {
   readonly canMove?: true;
   /** Set if the document is not checked until the user chooses how it is deployed. No other status hides that. */
   readonly needsChoice?: true;
+  /** The id of a unit that has steps left before its apply. A click then opens their list. */
+  readonly unitWithSteps?: string;
 }
 /** The icon of the status bar item. `question` means that user input is needed. */
 export type StatusIcon =
@@ -442,11 +444,6 @@ export interface ApplyFixParams extends DocumentPositionParams {
 export const copyToClipboardCommand = "fieldOwnership.copyText";
 export interface CopyToClipboardParams {
   readonly text: string;
-  /**
-   * Set if the fix also edits a file, and the command must run before that file is applied. Otherwise the apply would
-   * reset a field.
-   */
-  readonly runsBeforeApply?: boolean;
   /** See `saveEditedCommand`. */
   readonly editedUris?: readonly string[] | undefined;
   /** The consequences of running the command. The user confirms them before the command is copied. */

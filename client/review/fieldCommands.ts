@@ -21,10 +21,10 @@ export function registerFieldCommands(host: FeatureHost): void {
     const progress = { location: vscode.ProgressLocation.Window, title: "Trying the resolution" };
     const resolved = await vscode.window.withProgress(progress, () => host.request(resolveFieldRequest, params));
     if (resolved === null) return openReview(params);
-    const { files, message, line } = resolved;
+    const { files, message } = resolved;
     if (!(await editFiles(files))) return;
     await revealAndSaveEdits(files.map(({ uri }) => uri));
-    if (message !== undefined) void (line === undefined ? notify(message) : offerCommand(host, message, line));
+    if (message !== undefined) void notify(message);
   }
 
   async function copyApply(scope: ReviewScope): Promise<void> {
@@ -32,7 +32,7 @@ export function registerFieldCommands(host: FeatureHost): void {
     const line = "problem" in review ? undefined : findOnlyCommand(review);
     if (line === undefined) return vscode.commands.executeCommand(reviewCommand, scope);
     await vscode.env.clipboard.writeText(line);
-    void notify(`Copied: ${line}`);
+    vscode.window.setStatusBarMessage("Copied the forced apply", 5_000);
   }
 
   host.register(
@@ -40,13 +40,6 @@ export function registerFieldCommands(host: FeatureHost): void {
     vscode.commands.registerCommand(copyApplyCommand, copyApply),
     vscode.commands.registerCommand(saveEditedCommand, revealAndSaveEdits),
   );
-}
-
-/** A notification can vanish unread, so the output keeps the command. */
-async function offerCommand({ log }: FeatureHost, message: string, line: string): Promise<void> {
-  log.warn(`${message}\n${line}`);
-  const text = `${message} The Field Ownership output has it too.`;
-  if (await notify(text, { button: "Copy Command" })) await vscode.env.clipboard.writeText(line);
 }
 
 async function openReview({ uri, unitName, field, intent }: ResolveFieldParams): Promise<void> {

@@ -13,7 +13,7 @@ import type {
 } from "../../shared/protocol/review.ts";
 import { lowerFirst } from "../../shared/util/text.ts";
 import { escapeHtml, renderButton, renderFold, renderList, renderSymbol, renderWithFlags } from "./html.ts";
-import { describeButton, isOvertaken, listCopiedSteps, type ReviewState } from "./model.ts";
+import { describeButton, isOvertaken, type ReviewState } from "./model.ts";
 import { renderRemedy, renderRestorations, renderRows } from "./rowMarkup.ts";
 
 const symbolsByOutcome: Readonly<Record<VerdictAfterEdits["outcome"], string>> = {
@@ -56,7 +56,7 @@ export function renderReview(state: ReviewState): string {
   if (progress !== "pending") return header + renderFooter(state);
   const body =
     phase === "done"
-      ? renderRemainingSteps(review) + restorations + renderUndo(review)
+      ? renderRemainingSteps(state) + restorations + renderUndo(review)
       : renderRows(review.rows) + renderRemovalLinks(review);
   const warnings = renderFolderWarning(state) + renderKeptValuesWarning(state);
   return header + warnings + renderApplierQuestion(state) + renderContent(body) + renderFooter(state);
@@ -119,10 +119,10 @@ function renderApplierQuestion({ review: { applierQuestion }, phase }: ReviewSta
   return `<p class="warning">${escapeHtml(applierQuestion.text)}. ${link}</p>`;
 }
 
-function renderRemainingSteps({ steps, commandFolder }: Review): string {
-  const copiedSteps = listCopiedSteps(steps);
+function renderRemainingSteps({ review: { steps, commandFolder }, copiedText }: ReviewState): string {
+  const isCopied = ({ line }: ReviewStep): boolean => line !== undefined && copiedText?.includes(line) === true;
   const items = steps.map((step, index) =>
-    step.kind === "undo" ? "" : `<li>${renderStep(step, index, copiedSteps.includes(step) ? "Copied" : "Copy")}</li>`,
+    step.kind === "undo" ? "" : `<li>${renderStep(step, index, isCopied(step) ? "Copied" : "Copy")}</li>`,
   );
   const folderHtml =
     commandFolder !== undefined && steps.some(({ kind }) => kind === "command")
@@ -206,12 +206,7 @@ function renderConsequenceGroup({ objects, lines }: ConsequenceGroup): string {
   return (objects === undefined ? "" : `<p>${escapeHtml(objects)}</p>`) + renderList(lines);
 }
 
-function renderComingSteps({ steps, verdict }: Review): string {
-  const items = steps.map((step) => {
-    const { kind, text, line } = step;
-    // A verdict of success names the options already, so a whole command needs no caption.
-    const needsCaption = kind !== "command" || line === undefined || verdict.outcome !== "succeeds";
-    return `<li>${needsCaption ? renderWithFlags(text) : ""}${renderCommand(step)}</li>`;
-  });
+function renderComingSteps({ steps }: Review): string {
+  const items = steps.map((step) => `<li>${renderWithFlags(step.text)}${renderCommand(step)}</li>`);
   return items.length === 0 ? "" : `<ol class="steps" aria-label="Then, in a terminal">${items.join("")}</ol>`;
 }

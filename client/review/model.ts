@@ -19,6 +19,8 @@ export interface ReviewState {
   /** Set if all of these are untitled tabs, which are edited but not saved. */
   readonly isUntitled?: boolean;
   readonly notice?: string;
+  /** What the main button has put on the clipboard. */
+  readonly copiedText?: string;
   /** What has become of the review since it is `done`. Absent until the server has been asked. */
   readonly progress?: ReviewProgress;
   readonly differences?: readonly ReviewDifference[];
@@ -65,7 +67,7 @@ export function describeButton(state: ReviewState): ReviewButton {
     parts.push(
       `${state.isUntitled ? "edit" : "save"} ${fileNames.length === 1 ? fileNames[0] : `${fileNames.length} files`}`,
     );
-  if (review.steps.length > 0) parts.push(`copy the ${hasCommand(review.steps) ? "command" : "option"}`);
+  if (review.steps.length > 0) parts.push(`copy ${nameCopiedSteps(review.steps)}`);
   if (parts.length === 0)
     return review.rows.some(({ needsChoice }) => needsChoice)
       ? { ...close, label: "Choose above", action: "none" }
@@ -77,6 +79,12 @@ export function describeButton(state: ReviewState): ReviewButton {
   return { label: capitalize(text), action: "accept", isPrimary: !isHarmful };
 }
 
+function nameCopiedSteps(steps: readonly ReviewStep[]): string {
+  if (!hasCommand(steps)) return "the option";
+  const count = listCopiedSteps(steps).length;
+  return count === 1 ? "the command" : `${count === 2 ? "both" : `all ${count}`} commands`;
+}
+
 function hasCommand(steps: readonly ReviewStep[]): boolean {
   return steps.some(({ kind }) => kind === "command");
 }
@@ -85,7 +93,7 @@ function hasCommand(steps: readonly ReviewStep[]): boolean {
  * Lists the steps that the main button copies to the clipboard. An apply option such as `--force-conflicts` cannot be
  * chained with shell commands, so options are copied only if no step is a command.
  */
-export function listCopiedSteps(steps: readonly ReviewStep[]): readonly ReviewStep[] {
+function listCopiedSteps(steps: readonly ReviewStep[]): readonly ReviewStep[] {
   const copiedKind = hasCommand(steps) ? "command" : "option";
   return steps.filter(({ kind }) => kind === copiedKind);
 }

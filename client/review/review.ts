@@ -122,15 +122,18 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
   async function refreshProgress(open: OpenReview): Promise<ReviewProgress> {
     const requestCount = ++open.requestCount;
     const { fingerprint } = open.state.review;
-    const { progress, differences = [] } = await host
-      .request(reviewProgressRequest, { fingerprint })
-      .catch((error: unknown): ReviewStatus => {
-        host.logError(error);
-        return { progress: "unknown" };
-      });
+    const {
+      progress,
+      differences = [],
+      steps,
+    } = await host.request(reviewProgressRequest, { fingerprint }).catch((error: unknown): ReviewStatus => {
+      host.logError(error);
+      return { progress: "unknown" };
+    });
     if (current !== open || open.requestCount !== requestCount) return progress;
     const hasProgressed = open.state.progress !== progress;
-    show(open, { ...open.state, progress, differences });
+    const { review } = open.state;
+    show(open, { ...open.state, progress, differences, review: { ...review, steps: steps ?? review.steps } });
     if (hasProgressed) announceView(open.scope);
     return progress;
   }
@@ -139,7 +142,9 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
   async function copyStep(open: OpenReview, index: number): Promise<void> {
     const step = open.state.review.steps[index];
     const progress = await refreshProgress(open);
-    if (step?.kind === "undo" || progress === "pending") await copyLine(step?.line);
+    if (step?.kind === "undo") return copyLine(step.line);
+    // The step's patch may have been planned anew since it was shown.
+    if (progress === "pending") await copyLine(open.state.review.steps.find(({ text }) => text === step?.text)?.line);
   }
 
   async function choose(open: OpenReview, choicesByRowId: ReadonlyMap<string, string>): Promise<void> {
@@ -193,8 +198,9 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     await revealEdits(editedUris, open.column);
     if (!(await saveFiles(listFileUris(answer)))) return refresh(open);
     if (answer.steps.length === 0) return panel.close();
-    await vscode.env.clipboard.writeText(joinLinesToCopy(answer.steps));
-    show(open, { review: answer, fileNames: state.fileNames, phase: "done" });
+    const copiedText = joinLinesToCopy(answer.steps);
+    await vscode.env.clipboard.writeText(copiedText);
+    show(open, { review: answer, fileNames: state.fileNames, phase: "done", copiedText });
     await refreshProgress(open);
   }
 

@@ -35,6 +35,9 @@ export interface ReviewFocus {
   readonly field: string;
 }
 
+/** Focuses a review on no field, so that it removes nothing and lists only what is left to do. */
+export const stepsFocus: ReviewFocus = { field: "" };
+
 /** The choices for an uncontested field. A contested field's choices are `Intent` values. */
 export const removeChoice = "remove";
 export const keepChoice = "keep";
@@ -230,13 +233,15 @@ export interface ReviewStatus {
   readonly progress: ReviewProgress;
   /** For `differs`, what is not as chosen. For `applied`, the values that their other manager has changed since. */
   readonly differences?: readonly ReviewDifference[];
+  /** For `pending`, the steps that are still left. */
+  readonly steps?: readonly ReviewStep[];
 }
 
-/** A live value that is not the chosen one, or a field that is still shared. */
+/** A live value that is not the chosen one. */
 export interface ReviewDifference {
   /** Such as "replicas is 1, and you chose to keep 6". */
   readonly text: string;
-  /** The command that restores the chosen value, or ends the sharing. */
+  /** The command that restores the chosen value. */
   readonly line?: string;
   /** Shown instead of a command. */
   readonly note?: string;
@@ -245,7 +250,7 @@ export interface ReviewDifference {
 /**
  * The verdict and the commands of an accepted review hold only while it is `pending`. `filesChanged` includes a change
  * of who applies the files, and where. `unknown`: the file is closed, or the cluster does not answer. `differs`:
- * a live value or its owners are not the chosen ones, as after an apply without the step before it.
+ * a live value is not the chosen one, as after an apply without the step before it.
  */
 export type ReviewProgress = "pending" | "applied" | "differs" | "filesChanged" | "clusterChanged" | "unknown";
 
@@ -270,8 +275,6 @@ export interface ResolvedField {
   readonly files: readonly EditedFile[];
   /** What the user must know for later applies. */
   readonly message?: string | undefined;
-  /** The command that the message offers. */
-  readonly line?: string | undefined;
 }
 
 /** The `data` of a quick fix, which says what it does whatever its title is. */

@@ -160,12 +160,12 @@ describe.each([
     await shell('kubectl patch deployment/web --field-manager=tuner -p \'{"spec":{"minReadySeconds":3}}\'');
     await expect(shell(review.steps[0]?.line ?? "true")).rejects.toThrow();
     await shell(deploy);
-    const status = await waitFor(({ progress }) => progress !== "pending");
+    const status = await waitFor(({ steps }) => steps?.length === 1);
     expect(status).toMatchObject({
-      progress: "differs",
-      differences: [{ text: "You still share env[MODE].value with kubectl set, so your next edit would conflict" }],
+      progress: "pending",
+      steps: [{ text: "Make 1 kept field yours again: Deployment web" }],
     });
-    await shell(status.differences?.[0]?.line ?? "false");
+    await shell(status.steps?.[0]?.line ?? "false");
     await waitFor(({ progress }) => progress === "applied");
     await shell(applyNextEdit);
   });

@@ -6,9 +6,15 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CodeAction } from "vscode-languageserver";
 import type { Intent } from "../../shared/intents.ts";
-import { type ResolvedField, resolveFieldRequest } from "../../shared/protocol/review.ts";
+import {
+  acceptReviewRequest,
+  type ResolvedField,
+  type Review,
+  resolveFieldRequest,
+  stepsFocus,
+} from "../../shared/protocol/review.ts";
 import type { LspClient } from "../support/lspClient.ts";
-import { applyFileEdits, clickResolution } from "../support/review.ts";
+import { applyFileEdits, clickResolution, requestReview } from "../support/review.ts";
 import { show } from "./ask.ts";
 import { createProject } from "./choosingProject.ts";
 import { startLanguageServer } from "./languageServer.ts";
@@ -106,34 +112,31 @@ test("after a program has added to an atomic list, Take theirs says that the nex
   expect(actions.map(({ data }) => data?.fix)).not.toContain("remove-unowned");
 });
 
-test.each(["012", "021", "102", "120", "201", "210"])(
-  "the commands of three fixes in a row free all three fields in the order %s",
-  async (order) => {
-    const opened = await listFixes(
-      "server-side",
-      printWeb(
-        "env:\n          - {name: A, value: oldA}\n          - {name: B, value: oldB}\n          - {name: C, value: oldC}",
-      ),
-      "set env deploy/web A=newA B=newB C=newC",
-      "oldA",
-    );
-    const { project, uri } = opened;
-    let { text } = opened;
-    const lines: (string | undefined)[] = [];
-    for (const place of ["oldA", "oldB", "oldC"]) {
-      const { command } = (await listFixesAt(uri, text, place)).find("take-theirs");
-      const resolved: ResolvedField = await editor.connection.sendRequest(resolveFieldRequest, command?.arguments?.[0]);
-      text = applyFileEdits(resolved.files[0] ?? expect.unreachable("no edit"));
-      lines.push(resolved.line ?? expect.unreachable("no command"));
-      await editor.change(uri, text);
-    }
-    // A command that another has overtaken may refuse to run, which undoes nothing.
-    for (const index of order) await project.runCommand(`${lines[Number(index)]} || true`);
-    project.write("web.yaml", text.replaceAll("new", "next"));
-    await project.kubectl("apply --server-side -f web.yaml");
-    expect(await project.kubectl("get deploy/web -o jsonpath={.spec..env[*].value}")).toBe("nextA nextB nextC");
-  },
-);
+test("after three fixes in a row, one step frees all three fields", async () => {
+  const opened = await listFixes(
+    "server-side",
+    printWeb(
+      "env:\n          - {name: A, value: oldA}\n          - {name: B, value: oldB}\n          - {name: C, value: oldC}",
+    ),
+    "set env deploy/web A=newA B=newB C=newC",
+    "oldA",
+  );
+  const { project, uri } = opened;
+  let { text } = opened;
+  for (const place of ["oldA", "oldB", "oldC"]) {
+    const files = await clickResolution(editor, (await listFixesAt(uri, text, place)).find("take-theirs"));
+    text = applyFileEdits(files?.[0] ?? expect.unreachable("no edit"));
+    await editor.change(uri, text);
+  }
+  const scope = { uri, focus: stepsFocus };
+  const { fingerprint } = await requestReview(editor, scope);
+  const { steps } = await editor.connection.sendRequest<Review>(acceptReviewRequest, { ...scope, fingerprint });
+  expect(steps[0]?.text).toBe("Make 3 kept fields yours again: Deployment web");
+  await project.runCommand(steps[0]?.line);
+  project.write("web.yaml", text.replaceAll("new", "next"));
+  await project.kubectl("apply --server-side -f web.yaml");
+  expect(await project.kubectl("get deploy/web -o jsonpath={.spec..env[*].value}")).toBe("nextA nextB nextC");
+});
 
 test("Take theirs opens the review if the apply then loses another port", async () => {
   const { find } = await listFixes(

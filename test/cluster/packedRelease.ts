@@ -90,7 +90,9 @@ export async function installPackedRelease(
     upgrade: (options: string) => upgradeWith(`-f prod.yaml ${options}`),
     runOnChart: (line: string) => run(`${line} --helm queue-1.0.0.tgz --release queue --values prod.yaml`),
     async followSteps(output: string): Promise<string> {
-      for (const [, line = ""] of output.matchAll(/^ {2}\d\. .*, run: (.*)$/gm)) await shell(line);
+      const steps = output.slice(output.indexOf("Next:"));
+      for (const [, line = ""] of steps.matchAll(/^(?: {2}\d\. .*, run:| {6}) ((?:kubectl|helm) .*)$/gm))
+        await shell(line);
       return Array.from(
         output.matchAll(/^(?: {2}\d\. |.*, and )[Aa]pply with (--.*?) from now on/gm),
         ([, words]) => words,

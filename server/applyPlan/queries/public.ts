@@ -13,6 +13,7 @@ export { comesBeforeChoices } from "./commandFixes.ts";
 export { isRenderedPosition, noObjectHereMessage, type QueryContext } from "./context.ts";
 export { type ReadObject, readDeployingUnits } from "./deployerRecords.ts";
 export { maxExportLength } from "./exportFix.ts";
+export { getUnitId, listScopes } from "./fileScopes.ts";
 export { findFixAll, listFixesInScope, listQuickFixes } from "./fixes.ts";
 export { buildLiveObjectDocument, explainNoLiveObject, previewMigration } from "./liveDocuments.ts";
 export { buildLiveObjectResponse } from "./liveObjectText.ts";
@@ -27,7 +28,12 @@ export { compareField } from "./resolutions/compareField.ts";
 export { rankScopes } from "./resolutions/fieldDispute.ts";
 export { type TriedField, tryField } from "./resolutions/fieldTrial.ts";
 export { takeFingerprint } from "./resolutions/fingerprint.ts";
-export { listRemainingSteps, type RemainingStep } from "./resolutions/remainingSteps.ts";
+export {
+  type CommandStep,
+  countRemainingSteps,
+  listRemainingSteps,
+  type RemainingStep,
+} from "./resolutions/remainingSteps.ts";
 export {
   composeResolutionTitle,
   describeAuthor,

@@ -16,6 +16,7 @@ import type {
   LiveOutcome,
   NextApply,
   OptionText,
+  PlannedCommand,
   RemovalCost,
 } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
@@ -25,7 +26,10 @@ import type { Approved, EditPolicy } from "./change.ts";
 export interface ResolutionRequest {
   /** If dry runs are sent at all, each object reports that of its resolved version. */
   readonly verifiesResult?: true;
-  /** Whether the recipe also merges a change of the chart or the values into a patch that pins a whole text. */
+  /**
+   * Whether the recipe also has the steps that no choice asks for: the commands that are left, and the merge of a change
+   * of the chart or the values into a patch that pins a whole text.
+   */
   readonly mergesPatches?: true;
   /**
    * Which resolutions to simulate. `all` means every resolution of each field. `needed` means only the resolutions that
@@ -126,7 +130,7 @@ export interface Preview {
   readonly lookupFiles: readonly string[];
   /** Set if an edit has a value that reports hide. `hidePlan` also finds one that a patch only repeats. */
   readonly writesHiddenValue?: true;
-  readonly commands: readonly AdvisedCommand[];
+  readonly commands: readonly PlannedCommand[];
   readonly options: readonly OptionText[];
   readonly effects: readonly ObjectEffects[];
 }

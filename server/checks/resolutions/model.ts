@@ -5,6 +5,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Hunk } from "../../../shared/hunks/hunks.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import type { AdvisedCommand, ObjectName } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
@@ -118,6 +119,14 @@ export type LiveChange =
   | { readonly kind: "keep-object" }
   | { readonly kind: "restore-key"; readonly path: FieldPath }
   | { readonly kind: "remove"; readonly leftovers: readonly Leftover[] };
+
+/** A command among the steps of a simulated apply. */
+export interface PlannedCommand extends AdvisedCommand {
+  /** The objects that it changes. */
+  readonly objects?: readonly ObjectName[];
+  /** The patches that it joins into one. */
+  readonly parts?: readonly AdvisedCommand[];
+}
 
 /** An option of the next apply, such as `--force-conflicts`. It affects every object of that apply. */
 export type ApplyOption =

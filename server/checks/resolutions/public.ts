@@ -62,7 +62,6 @@ export {
   getIntentWords,
   ignoredLaterEditWords,
 } from "./intentWords.ts";
-export { planCommandsWithFreeing } from "./keptHotfix.ts";
 export {
   type FieldToLeave,
   findResetPrevention,
@@ -75,7 +74,8 @@ export {
 } from "./leaveField.ts";
 export { describeRemovalOutcome, findLiveOutcome, type LiveOutcome } from "./liveOutcome.ts";
 export { explainMergeObstacle } from "./mergeObstacle.ts";
-export type { ApplyOption, Dispute, DisputeChoice, LaterEdit, NextApply, Proposal } from "./model.ts";
+export type { ApplyOption, Dispute, DisputeChoice, LaterEdit, NextApply, PlannedCommand, Proposal } from "./model.ts";
+export { type CommandRequest, planObjectCommands, planRemainingCommands } from "./objectCommands.ts";
 export { collectObjectSecrets } from "./objectSecrets.ts";
 export { simulateOnObject } from "./objectTrial.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
@@ -92,7 +92,6 @@ export { looksLikeSingleWrite, setConflictsAside, simulateResolution, withLiveVa
 export type { OptionText } from "./steps.ts";
 export {
   describeOption,
-  findHarmOfCommands,
   listLiveChanges,
   planCommands,
   withApplyOptions,

@@ -1,6 +1,6 @@
 /** Turns the steps of proposals into commands and arguments, and into the snapshot that the next apply starts from. */
 
-import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { toServerSideApplier } from "../../../shared/ownership/consequences/migration.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -17,7 +17,6 @@ import { planFreeing } from "../rules/retirement/disownFields.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { planMapReplacement } from "../rules/retirement/mapReplacement.ts";
-import type { SiblingPatches } from "../rules/retirement/patches.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { planKeyRestoration } from "../rules/validity/changedKeys.ts";
@@ -31,11 +30,11 @@ import { planKeepingObject } from "./secretPlaceholders.ts";
 export function planCommands(
   snapshot: Snapshot,
   changes: readonly LiveChange[],
-  siblings?: SiblingPatches,
+  openPaths?: readonly FieldPath[],
 ): readonly AdvisedCommand[] | undefined {
   const commands: AdvisedCommand[] = [];
   let current = snapshot;
-  for (const plan of listPlanners(changes, siblings)) {
+  for (const plan of listPlanners(changes, openPaths)) {
     // A patch tests the entries that it edits, so it is planned against the result of the commands before it.
     current = withCommands(current, commands.slice(-1)) ?? current;
     const command = plan(current);
@@ -48,14 +47,14 @@ export function planCommands(
 type Planner = (snapshot: Snapshot) => AdvisedCommand | undefined;
 
 /** The patches of managedFields come first, since they test `generation`, which a change of a value increments. */
-function listPlanners(changes: readonly LiveChange[], siblings: SiblingPatches | undefined): readonly Planner[] {
+function listPlanners(changes: readonly LiveChange[], openPaths: readonly FieldPath[] | undefined): readonly Planner[] {
   const freedPaths = changes.flatMap((change) => (change.kind === "free" ? [change.path] : []));
   const entries = changes.flatMap((change) => (change.kind === "retire" ? change.entries : []));
   const forgettings = changes.filter((change) => change.kind === "forget");
   const leftovers = changes.flatMap((change) => (change.kind === "remove" ? change.leftovers : []));
   const exchangedPaths = changes.flatMap((change) => (change.kind === "exchange" ? [change.path] : []));
   const planners: Planner[] = [];
-  if (freedPaths.length > 0) planners.push((snapshot) => planFreeing(snapshot, freedPaths, siblings));
+  if (freedPaths.length > 0) planners.push((snapshot) => planFreeing(snapshot, freedPaths, openPaths));
   if (entries.length > 0)
     planners.push((snapshot) => adviseRetirement(snapshot, planRetirement(snapshot, entries))?.command);
   for (const change of changes) {

@@ -78,7 +78,6 @@ export {
   explainPrunedObject,
   removesObject,
 } from "./removals/removesObject.ts";
-export { findManualOwnership, planFreeing } from "./retirement/disownFields.ts";
 export { isAnonymous, isRetirable, planRetirement } from "./retirement/planRetirement.ts";
 export { certificateHarm } from "./retirement/protectedFields.ts";
 export {

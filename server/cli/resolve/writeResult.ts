@@ -2,7 +2,6 @@
 
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
-import { groupBy } from "../../../shared/util/collections.ts";
 import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
 import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../applyPlan/queries/public.ts";
@@ -77,7 +76,7 @@ export function printNextSteps(
   finalCommand: FinalCommand | undefined,
 ): string {
   const { fields, openFields, preview, problem, verdict, deferral } = result;
-  const hasSteps = fields.length + verdict.leftOutFields.length + preview.files.length > 0;
+  const hasSteps = fields.length + verdict.leftOutFields.length + preview.files.length + preview.commands.length > 0;
   const lines: string[] = [];
   if (problem === undefined && listMergingRecipes(run).length > 0)
     lines.push(
@@ -88,7 +87,7 @@ export function printNextSteps(
   if (problem !== undefined) lines.push(`These choices do not work together: ${problem}`);
   else if (!hasSteps) lines.push(describeRunWithoutChoices(run, verdict));
   else {
-    lines.push("Next:", ...describeNextSteps(run, result, written).map((step, index) => `  ${index + 1}. ${step}`));
+    lines.push("Next:", ...describeNextSteps(run, result, written).flatMap(numberStep));
     lines.push(...describeJoinedCommands(result, written));
     const isDecided = openFields.length + verdict.leftOutFields.length + verdict.otherErrorCount === 0;
     if (isDecided && !(verdict.succeeds && deferral) && !needsAnotherRun(run, result))
@@ -142,11 +141,17 @@ function printsPatchesInline({ openFields, preview: { files, commands } }: Combi
   return openFields.length + files.length === 0 && commands.every(fits);
 }
 
+type StepLines = readonly [text: string, ...commandLines: string[]];
+
+function numberStep([text, ...commandLines]: StepLines, index: number): readonly string[] {
+  return [`  ${index + 1}. ${text}`, ...commandLines.map((line) => `       ${line}`)];
+}
+
 function describeNextSteps(
   run: PlanRun,
   result: CombinedResult,
   written: WrittenResult | undefined,
-): readonly string[] {
+): readonly StepLines[] {
   const { fields, openFields, suppressedConflict, isBlocked, preview } = result;
   const { otherErrorCount, leftOutFields } = result.verdict;
   const commandLines = written?.commands ?? (printsPatchesInline(result) ? preview.commands : undefined);
@@ -172,17 +177,22 @@ function describeNextSteps(
   const remainingSteps = listRemainingSteps(preview, commandLines ?? []);
   const gitOpsSteps = namesApply ? listGitOpsSteps(run, fields, preview) : [];
   const shownSteps = remainingSteps.filter(({ kind }) => kind !== "apply" || (namesApply && gitOpsSteps.length === 0));
-  const stepGroups = [...groupBy(shownSteps, (step) => describeStep(step, 1)).values()];
-  steps.push(...stepGroups.map((group) => describeStep(group[0], group.length)), ...gitOpsSteps);
-  return runsAgain ? [...steps, "Run resolve again before you apply, since the merged text may conflict"] : steps;
+  const lastSteps = runsAgain
+    ? ["Run resolve again before you apply, since the merged text may conflict"]
+    : gitOpsSteps;
+  const toLines = (text: string): StepLines => [text];
+  return [...steps.map(toLines), ...shownSteps.map(describeStep), ...lastSteps.map(toLines)];
 }
 
-/** `count` is the number of steps with these words, such as one patch for each of several objects. */
-function describeStep(step: RemainingStep, count: number): string {
-  if (step.kind !== "command") return step.text;
-  const { command } = step;
-  const line = step.line ?? (needsPatchFile(command) ? undefined : command.line);
-  if (line === undefined)
-    return `To ${command.purpose}, run the ${count === 1 ? "command" : `${count} commands`} that --write prints`;
-  return `To ${command.purpose}, run${command.lacksContext ? " against its cluster" : ""}: ${line}`;
+/** Several commands get a line each. */
+function describeStep(step: RemainingStep): StepLines {
+  if (step.kind !== "command") return [step.text];
+  const { purpose, objects, commands, lines } = step;
+  const goal = `To ${purpose}${objects === "" ? "" : ` (${objects})`}`;
+  if (lines === undefined)
+    return [
+      `${goal}, run the ${pluralize(commands.length, "command", `${commands.length} commands`)} that --write prints`,
+    ];
+  const place = commands.some(({ lacksContext }) => lacksContext) ? " against its cluster" : "";
+  return lines.length === 1 ? [`${goal}, run${place}: ${lines[0]}`] : [`${goal}, run${place}:`, ...lines];
 }

@@ -37,10 +37,6 @@ export interface ContestedFields {
   ): Promise<TriedField | undefined>;
   /** Simulates the offers of the fields that have no current trial, after a pause in typing. Debounced per file. */
   tryLater(uri: string, findings: readonly ContestedFinding[]): void;
-  /** Remembers the conflicts for which the user has accepted "Keep mine", which leaves no trace in the files. */
-  keep(uri: string, findings: readonly Finding[]): void;
-  /** Whether the user has chosen "Keep mine" for a conflict, and the other managers have not written since. */
-  isKept(finding: Finding): boolean;
 }
 
 interface ContestedFieldsHost {
@@ -63,7 +59,6 @@ const maxKnownTrials = 500;
 
 export function createContestedFields({ enqueue, getVersion, onChange }: ContestedFieldsHost): ContestedFields {
   const trialsByField = new LRUCache<string, KnownTrial>({ max: maxKnownTrials });
-  const writesByKeptField = new LRUCache<string, string>({ max: maxKnownTrials });
   const timersByUri = new Map<string, ReturnType<typeof setTimeout>>();
 
   function describe(finding: Finding): CurrentOffers {
@@ -123,12 +118,6 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
       return finding.contested.offers.every(({ intent }) => known.offers.some((offer) => offer.intent === intent));
     },
     list: async (session, uri) => (await session.getDiagnostics(uri)).filter(isContestedFinding),
-    keep(uri, findings) {
-      for (const finding of findings) writesByKeptField.set(getKey(finding), identifyWrites(finding));
-      if (findings.length > 0) onChange(uri);
-    },
-    isKept: (finding) =>
-      finding.severity === "error" && writesByKeptField.get(getKey(finding)) === identifyWrites(finding),
     tryLater(uri, findings) {
       clearTimeout(timersByUri.get(uri));
       timersByUri.delete(uri);
@@ -162,8 +151,4 @@ function getKey({ unitName, contested }: Finding): string {
 /** Identifies the values and the evidence that a trial depends on. A trial with another signature is outdated. */
 function getSignature({ message, identity, contested }: Finding): string {
   return JSON.stringify([message, identity, contested?.offers]);
-}
-
-function identifyWrites({ managers }: Finding): string {
-  return JSON.stringify(managers.map(({ manager, time }) => [manager, time]));
 }

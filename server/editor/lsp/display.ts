@@ -115,7 +115,7 @@ export function createEditorResultPublisher(
       .catch((error: unknown) => [{ range: { start: 0, end: 0 }, title: reportCrash(error), opens: "menu" } as const]);
     // An exception can be ignored here, because the lenses computed above and the diagnostics already report it.
     const findings = client.isOwnExtension ? await session.getDiagnostics(uri).catch(() => []) : [];
-    const forcedApply = await findForcedApply(session, uri, findings, contestedFields);
+    const forcedApply = await findForcedApply(session, uri, findings);
     const document = documents.get(uri);
     if (document === undefined) return [];
     contestedFields.tryLater(uri, findings.filter(isContestedFinding));

@@ -7,7 +7,7 @@ import type { FileFinding, LocatedLens } from "../../applyPlan/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { listExportRows, toVerdictRow } from "./codeLenses.ts";
 import { type ContestedFields, isContestedFinding } from "./contestedFields.ts";
-import { isDecided, listFieldRows, toForcedApplyCommand } from "./fieldLenses.ts";
+import { listFieldRows, toForcedApplyCommand } from "./fieldLenses.ts";
 import { placeRows } from "./lensRows.ts";
 
 export interface LensSources {
@@ -43,13 +43,13 @@ export async function findForcedApply(
   session: Session,
   uri: string,
   findings: readonly FileFinding[],
-  fields: ContestedFields,
 ): Promise<Command | undefined> {
   const errors = findings.filter(({ severity }) => severity === "error");
-  const decided = errors.filter(isContestedFinding).filter((finding) => isDecided(finding, fields));
-  if (decided.length === 0 || decided.length < errors.length) return undefined;
+  const decided = errors.filter(isContestedFinding).filter(({ contested }) => contested.isMerged);
+  const [first] = decided;
+  if (first === undefined || decided.length < errors.length) return undefined;
   const { extent, otherErrorCount } = getVerdict(await session.getPlans(uri, { objectFindings: false }));
   return extent.errors + otherErrorCount === 0 && extent.conflicts <= decided.length
-    ? toForcedApplyCommand(uri, decided)
+    ? toForcedApplyCommand(uri, first)
     : undefined;
 }

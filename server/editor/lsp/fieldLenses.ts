@@ -5,7 +5,7 @@
 
 import type { Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import type { Intent, Offer } from "../../../shared/intents.ts";
+import type { Offer } from "../../../shared/intents.ts";
 import {
   composeFindingHeadline,
   composeFindingMessage,
@@ -40,24 +40,15 @@ export function listFieldRows(
   const lines = [...groupBy(problems, ({ range }) => document.positionAt(range.start).line).values()];
   return lines.slice(0, maxRows).map((lineFindings) => ({
     position: document.positionAt(lineFindings[0].range.start),
-    commands: lineFindings.every((finding) => isDecided(finding, fields))
+    commands: lineFindings.every(({ contested }) => contested.isMerged)
       ? listDecisionCommands(document.uri, lineFindings[0], forcedApply)
       : listOpenCommands(document.uri, lineFindings, fields),
   }));
 }
 
-export function isDecided(finding: ContestedFinding, fields: ContestedFields): boolean {
-  return finding.contested.isMerged || fields.isKept(finding);
-}
-
-/** The command that copies the forced apply. `decided` are all of that apply's conflicts. */
-export function toForcedApplyCommand(uri: string, decided: readonly ContestedFinding[]): Command {
-  const kept = decided.filter(({ contested }) => !contested.isMerged);
-  const scope: ReviewScope = {
-    uri,
-    ...(decided[0] && { focus: toFocus(decided[0]) }),
-    choices: Object.fromEntries(kept.map(({ contested }) => [contested.id, "keep-mine" satisfies Intent])),
-  };
+/** The command that copies the forced apply. `merged` is one of that apply's conflicts, all of which are merged. */
+export function toForcedApplyCommand(uri: string, merged: ContestedFinding): Command {
+  const scope: ReviewScope = { uri, focus: toFocus(merged) };
   return { title: "Copy the forced apply", command: copyApplyCommand, arguments: [scope] };
 }
 
@@ -67,12 +58,9 @@ function listDecisionCommands(
   finding: ContestedFinding,
   forcedApply: Command | undefined,
 ): readonly LensCommand[] {
-  const { id, others, isMerged } = finding.contested;
-  const scope: ReviewScope = { uri, focus: toFocus(finding), ...(!isMerged && { choices: { [id]: "keep-mine" } }) };
+  const scope: ReviewScope = { uri, focus: toFocus(finding) };
   const review = { tooltip: "Review the choices", command: reviewCommand, arguments: [scope] };
-  const decision = escapeTitle(
-    (isMerged ? `Merged with ${others}` : `Keeping mine over ${others}`) + nameFieldsWithoutLine([finding]),
-  );
+  const decision = escapeTitle(`Merged with ${finding.contested.others}${nameFieldsWithoutLine([finding])}`);
   if (forcedApply === undefined)
     return [
       { title: decision, ...review },
@@ -81,7 +69,7 @@ function listDecisionCommands(
   const title = `Fails until forced · ${decision}`;
   return [
     { icon: "error", title, ...review },
-    isMerged ? { ...forcedApply, title: `★ ${forcedApply.title}` } : forcedApply,
+    { ...forcedApply, title: `★ ${forcedApply.title}` },
   ];
 }
 

@@ -25,7 +25,7 @@ export function toCodeAction(
   const uris = listDocumentEdits(document, fix).map(({ textDocument }) => textDocument.uri);
   const editedUris = uris.some((uri) => uri !== document.uri) ? uris : undefined;
   const copyParams: Partial<CopyToClipboardParams> =
-    fix.files.length > 0 ? { runsBeforeApply: true, editedUris } : toCommandPreview(copies, fix.findings);
+    fix.files.length > 0 ? { editedUris } : toCommandPreview(copies, fix.findings);
   return {
     title: toSanitizedLine(fix.title),
     kind: CodeActionKind.QuickFix,

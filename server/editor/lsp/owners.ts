@@ -78,7 +78,7 @@ export function registerFieldOwnerHandlers(context: LspHandlerContext): void {
     const merged = findings.filter(({ contested }) => contested.isMerged);
     if (merged.length === 0) return [];
     const { uri } = document;
-    const forcedApply = await findForcedApply(session, uri, await session.getDiagnostics(uri), context.contestedFields);
+    const forcedApply = await findForcedApply(session, uri, await session.getDiagnostics(uri));
     const text = `your file has all their changes${forcedApply === undefined ? "" : ", so force keeps them"}`;
     return merged.map(({ range }) => ({ line: document.positionAt(range.start).line, text }));
   }

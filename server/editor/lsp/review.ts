@@ -1,19 +1,21 @@
 /** Handles the requests of the review, and those of a contested field's lens. */
 
 import path from "node:path";
-import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import {
   acceptReviewRequest,
   compareFieldRequest,
   type FieldParams,
+  noChoice,
   type Review,
   type ReviewProblem,
   type ReviewScope,
   type ReviewStatus,
+  type ReviewStep,
   resolveFieldRequest,
   reviewProgressRequest,
   reviewRequest,
+  stepsFocus,
 } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { hideReview } from "../../applyPlan/masking/public.ts";
@@ -25,8 +27,8 @@ import type { Session } from "../session/model.ts";
 import { followAcceptedReview } from "../store/acceptedReview.ts";
 import { narrowToRemovals } from "../views/removalReview.ts";
 import { buildReviewContent, explainEmptyReview } from "../views/review.ts";
-import { toReviewDifference, toSharingDifference } from "../views/reviewDifferences.ts";
-import { listReviewSteps } from "../views/reviewSteps.ts";
+import { toReviewDifference } from "../views/reviewDifferences.ts";
+import { type CommandLines, listReviewSteps } from "../views/reviewSteps.ts";
 import { toFilePath } from "./editorSettings.ts";
 import { getStore, handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
 import { describeOutcomeInFull } from "./fieldLenses.ts";
@@ -104,24 +106,41 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     };
   }
 
-  function follow(session: Session, { uri, includesSiblings }: ReviewScope, { review, removal }: PlannedReview): void {
+  /** `lines` are those of the review's commands, in the same order. */
+  function follow(
+    session: Session,
+    scope: ReviewScope,
+    planned: PlannedReview,
+    lines: readonly CommandLines[],
+  ): Review {
+    const { uri, includesSiblings, focus = stepsFocus } = scope;
+    const { review, removal, shown } = planned;
+    const choices = new Map(removal.disputes.map(({ id, finding }) => [id, finding.dispute.chosen ?? noChoice]));
     async function planAgain(): Promise<UnownedFieldRemoval | undefined> {
       context.subscribeToLiveChanges(uri);
       await session.waitForLiveReads(uri);
-      return session.getUnownedFields(uri, { unit: removal.unit, review: { choices: new Map(), includesSiblings } });
+      return session.getUnownedFields(uri, { unit: removal.unit, review: { choices, focus, includesSiblings } });
     }
     const readProgress = followAcceptedReview(removal, { readText: getStore(session).readText, planAgain });
     const namesObjects = (removal.basis?.snapshotsById.size ?? 0) > 1;
+    const linesByCommand = new Map(shown.preview?.commands.map(({ line }, index) => [line, lines[index]]));
+    const steps = listReviewSteps(shown, lines);
+    /** A patch that was planned after the review has no file, and so stays inline. */
+    function listStepsLeft(remaining: UnownedFieldRemoval, isApplied: boolean): readonly ReviewStep[] {
+      const hidden = hideReview(remaining);
+      const linesLeft = hidden.preview?.commands.map(({ line }) => ({ line: linesByCommand.get(line)?.line ?? line }));
+      const left = listReviewSteps(hidden, linesLeft);
+      return isApplied
+        ? left.filter(({ kind }) => kind === "command")
+        : [...left, ...steps.filter(({ kind }) => kind === "undo")];
+    }
     async function readStatus(): Promise<ReviewStatus> {
-      const { progress, unmet = [], stillShared = [] } = await readProgress();
-      // Restoring a value increments `generation`, which the patch of the owners tests. So that patch comes first.
-      const differences = [
-        ...stillShared.map((fields) => toSharingDifference(fields, namesObjects)),
-        ...unmet.map((choice) => toReviewDifference(choice, removal.secrets, namesObjects)),
-      ];
-      return { progress, differences };
+      const { progress, unmet = [], remaining, isApplied = false } = await readProgress();
+      const differences = unmet.map((choice) => toReviewDifference(choice, removal.secrets, namesObjects));
+      return { progress, differences, ...(remaining && { steps: listStepsLeft(remaining, isApplied) }) };
     }
     lastAccepted = { fingerprint: review.fingerprint, readStatus };
+    return { ...review, steps };
   }
 
   handleRequest(context, reviewRequest, requestFailed, async (session, scope) => {
@@ -132,19 +151,16 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
   handleRequest(context, acceptReviewRequest, requestFailed, async (session, params) => {
     const planned = await planReview(session, params);
     if ("problem" in planned) return planned;
-    const { review, removal, shown } = planned;
+    const { review, shown } = planned;
     if (review.fingerprint !== params.fingerprint) return review;
-    contestedFields.keep(params.uri, listForcedFindings(removal));
-    follow(session, params, planned);
     const commands = shown.preview?.commands ?? [];
-    if (commands.length === 0) return review;
     const file = toFilePath(params.uri);
     // An untitled document has no folder in which to write a patch file, so the patch stays inline in the command.
-    if (file === undefined) return { ...review, steps: listReviewSteps(shown, commands) };
+    if (file === undefined || commands.length === 0) return follow(session, params, planned, commands);
     const folder = listRoots().find((root) => isWithin(file, root)) ?? path.dirname(file);
     const written = await writeCommandFiles(commands, folder, review.commandFolder === undefined ? folder : ".");
     if ("problem" in written) return { problem: toSanitizedLine(`No file was changed: ${written.problem}`) };
-    return { ...review, steps: listReviewSteps(shown, written.commands) };
+    return follow(session, params, planned, written.commands);
   });
 
   handleRequest(context, reviewProgressRequest, unknownStatus, async (_, { fingerprint }) =>
@@ -159,11 +175,9 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     if (tried?.offers.find((offer) => offer.intent === intent)?.needsReview !== false) return null;
     const resolution = tried.resolutions.find((candidate) => candidate.intent === intent);
     if (resolution === undefined) return null;
-    const { files, commands } = resolution;
     return {
-      files: toEditedFiles(files),
+      files: toEditedFiles(resolution.files),
       message: describeLaterApplies(resolution, formatShortFieldPath(finding.path), tried.others),
-      line: commands[0]?.line,
     };
   });
 
@@ -182,31 +196,15 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
   }
 }
 
+/** A command that ends the sharing is a step, which the status item counts. */
 function describeLaterApplies(
-  { commands: [command], chartCaveat, laterEdit }: Resolution,
+  { chartCaveat, laterEdit }: Resolution,
   fieldName: string,
   others: string,
 ): string | undefined {
   const sentences: string[] = [];
-  if (command !== undefined || laterEdit === "conflicts")
+  if (laterEdit === "conflicts")
     sentences.push(`${fieldName} is still shared with ${others}, so your next edit of it would conflict.`);
-  if (command !== undefined) {
-    const place = command.lacksContext ? " against its cluster" : "";
-    sentences.push(`To ${command.purpose}, run one command${place} before you apply.`);
-  }
-  if (command?.replacesEarlier) sentences.push("It replaces the earlier command for this object.");
   if (chartCaveat !== undefined) sentences.push(`Your values set ${fieldName} now, so ${chartCaveat}.`);
   return sentences.join(" ") || undefined;
-}
-
-/** The conflicts that the user has chosen to overwrite by a forced apply. Force is the only option used once. */
-function listForcedFindings({ disputes }: UnownedFieldRemoval): readonly Finding[] {
-  return disputes
-    .map(({ finding }) => finding)
-    .filter(({ dispute: { chosen, resolutions } }) =>
-      resolutions.some(
-        ({ intent, options }) =>
-          intent === "keep-mine" && intent === chosen && options.some(({ isPermanent }) => !isPermanent),
-      ),
-    );
 }

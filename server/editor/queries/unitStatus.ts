@@ -5,7 +5,8 @@
 
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
-import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
+import { listObjectsOfFile } from "../../applyPlan/analysis/public.ts";
 import { findUnitProblem, isOwnUnit } from "../../applyPlan/builds/public.ts";
 import { isLiveDumpWithoutFindings } from "../../applyPlan/liveState/public.ts";
 import type { OpenFile } from "../../applyPlan/openFiles/public.ts";
@@ -18,6 +19,9 @@ import {
   prefixUnitName,
 } from "../../applyPlan/plan/public.ts";
 import {
+  countRemainingSteps,
+  getUnitId,
+  listScopes,
   outlineFileUnits,
   type PlannedFileUnit,
   planEnclosingUnit,
@@ -46,12 +50,30 @@ export function describeFileStatus(context: QueryContext, file: OpenFile): Statu
     context.builds.getBuild(file)?.release === undefined ? [] : units.flatMap(({ plan }) => plan.notes ?? []);
   // Skip the note on estimated removals: the tooltip already says that Helm's last release is not read.
   const note = notes.find((text) => text !== estimatedRemovalsNote);
+  // The steps of an apply that fails or loses data come after its choices.
+  const steps = verdict === undefined || icon === "fails" || icon === "dataLoss" ? undefined : findSteps(context, file);
+  const remarks = [steps && `${formatCount(steps.count, "step")} left`, isIndexIncomplete && "overlays may be missing"];
   return {
     icon,
-    text: isIndexIncomplete ? `${text} · overlays may be missing` : text,
+    text: [text, ...remarks].filter(Boolean).join(" · "),
+    ...(steps && { unitWithSteps: steps.unit }),
     tooltip: note === undefined ? tooltip : `${tooltip}\nNote: ${toSanitizedLine(note)}`,
     ...(canMove && { canMove }),
   };
+}
+
+/** Finds the first of the file's units that has steps left before its apply. */
+function findSteps(
+  context: QueryContext,
+  file: OpenFile,
+): { readonly unit: string; readonly count: number } | undefined {
+  const { analysis } = context;
+  for (const scope of listScopes(context, file)) {
+    const objects = listObjectsOfFile(analysis, scope.build?.file ?? file);
+    const count = countRemainingSteps(objects.flatMap((object) => analysis.getSnapshot(object) ?? []));
+    if (count > 0) return { unit: getUnitId(scope), count };
+  }
+  return undefined;
 }
 
 /**

@@ -16,24 +16,20 @@ import type { UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { listConsequencesOfApply, withApplyOptions } from "../../checks/resolutions/public.ts";
 import { listConsequences } from "../../checks/rules/public.ts";
 import { listChosenValues, listUnmetParts, type UnmetChoice } from "./chosenValues.ts";
-import {
-  areOwnedByApplier,
-  type FreedFields,
-  listFreedFields,
-  type SharedFields,
-  selectSharedFields,
-} from "./freedFields.ts";
+import { areOwnedByApplier, type FreedFields, listFreedFields } from "./freedFields.ts";
 
 export interface AcceptedReviewStatus {
   readonly progress: ReviewProgress;
   readonly unmet?: readonly UnmetChoice[];
-  /** The fields that the apply shares with an edit by hand, because the command before it did not run. */
-  readonly stillShared?: readonly SharedFields[];
+  /** For `pending`, the review as far as its steps are still left. */
+  readonly remaining?: UnownedFieldRemoval;
+  /** Set if those steps are left although the files have been applied. */
+  readonly isApplied?: true;
 }
 
 interface ProgressSources {
   readText(file: string): Promise<string>;
-  /** Plans the review of the same unit anew. Undefined if its file is closed. */
+  /** Plans the review of the same unit anew, with the same choices. Undefined if its file is closed. */
   planAgain(): Promise<UnownedFieldRemoval | undefined>;
 }
 
@@ -71,11 +67,34 @@ export function followAcceptedReview(
     const lost = unmet.filter((each) => !each.isKept || !isSetByOthers(each) || lostIds.has(identifyChoice(each)));
     lostIds = new Set(lost.map(identifyChoice));
     wasApplied ||= progress === "applied";
-    const stillShared = progress === "applied" ? selectSharedFields(freed) : [];
-    if (lost.length > 0 || stillShared.length > 0) return { progress: "differs", unmet: lost, stillShared };
-    if (progress === "applied") return { progress, unmet };
+    if (lost.length > 0) return { progress: "differs", unmet: lost };
+    const remaining = withRemainingSteps(accepted, current, progress === "applied");
+    if (progress === "applied")
+      return remaining.preview?.commands.length
+        ? { progress: "pending", remaining, isApplied: true }
+        : { progress, unmet };
     // A value that comes back after the apply is a new change, even if it equals the one that was overwritten.
-    return { progress: wasApplied ? "clusterChanged" : progress };
+    return wasApplied || progress === "clusterChanged" ? { progress: "clusterChanged" } : { progress, remaining };
+  };
+}
+
+/**
+ * A patch tests the object that it was planned for, so the patches are those of the current plan. The other commands
+ * are safe to run again, and stay until the apply.
+ */
+function withRemainingSteps(
+  accepted: UnownedFieldRemoval,
+  current: UnownedFieldRemoval,
+  isApplied: boolean,
+): UnownedFieldRemoval {
+  const { preview } = accepted;
+  if (preview === undefined) return accepted;
+  // Commands that come with further edits belong to choices which the user has not seen.
+  const patches = current.files.length > 0 ? [] : (current.preview?.commands ?? []).filter(({ patch }) => patch);
+  const others = isApplied ? [] : preview.commands.filter(({ patch }) => patch === undefined);
+  return {
+    ...accepted,
+    preview: { ...preview, commands: [...others, ...patches], options: isApplied ? [] : preview.options },
   };
 }
 

@@ -23,7 +23,8 @@ export function hasRows({ fields, disputes }: UnownedFieldRemoval): boolean {
 export function buildReviewContent(removal: UnownedFieldRemoval, fileName: string): ReviewContent | undefined {
   const { unit, unitName, clusterName, verdict, siblings, isExportedLiveObject } = removal;
   const rows = listReviewRows(removal);
-  if (verdict === undefined || !(hasRows(removal) || rows.some(isShownNotice))) return undefined;
+  const hasSteps = (removal.preview?.commands.length ?? 0) > 0;
+  if (verdict === undefined || !(hasRows(removal) || rows.some(isShownNotice) || hasSteps)) return undefined;
   const name = unitName ?? formatList([fileName, ...(siblings?.areIncluded ? siblings.names : [])]);
   // The verdict must name the open fields as their rows do.
   const openNames = rows.filter(({ needsChoice }) => needsChoice).map((row) => row.name);
@@ -66,7 +67,7 @@ function composeHeading(removal: UnownedFieldRemoval, rows: readonly ReviewRow[]
   const noticeCount = rows.filter(isShownNotice).length;
   const parts = hasRows(removal) ? [countChoices(removal, rows)] : [];
   if (noticeCount > 0) parts.push(`${formatCount(noticeCount, "finding")} to check`);
-  return parts.join(" · ");
+  return parts.join(" · ") || "Left for you, in a terminal";
 }
 
 /** Counts fields, as the status bar and kubectl do, even where two of them share a row. */

@@ -17,17 +17,15 @@ import {
 } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import type { ReviewDifference } from "../../../shared/protocol/review.ts";
-import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { decideSnapshotMasking } from "../../applyPlan/masking/public.ts";
 import { listRestoringOperations } from "../../checks/resolutions/public.ts";
-import { planFreeing } from "../../checks/rules/public.ts";
 import type { UnmetChoice } from "../store/chosenValues.ts";
-import type { SharedFields } from "../store/freedFields.ts";
 
 /** `namesObject` is set if the review covers several objects. */
 export function toReviewDifference(unmet: UnmetChoice, secrets: UnitSecrets, namesObject: boolean): ReviewDifference {
   const { current, path, writers } = unmet;
-  const name = nameFields(current, [path], namesObject);
+  const name = nameField(current, path, namesObject);
   const isSecret = mayBeSecret(unmet, secrets);
   const text = toSanitizedLine(`${name} ${describeValues(unmet, isSecret)}`);
   // Another manager's value is newer than the choice, so it may well be the right one.
@@ -40,18 +38,9 @@ export function toReviewDifference(unmet: UnmetChoice, secrets: UnitSecrets, nam
   };
 }
 
-/** The review's own patch tests the object as it was before the apply, so the command is planned again. */
-export function toSharingDifference({ current, paths, owners }: SharedFields, namesObject: boolean): ReviewDifference {
-  const names = nameFields(current, paths, namesObject);
-  const text = `You still share ${names} with ${formatOwnerNames(current, owners)}, so your next edit would conflict`;
-  const line = planFreeing(current, paths)?.line;
-  const remedy = line === undefined ? { note: "Choose Keep mine at that conflict" } : { line };
-  return { text: toSanitizedLine(text), ...remedy };
-}
-
-function nameFields({ object }: Snapshot, paths: readonly FieldPath[], namesObject: boolean): string {
-  const names = formatList(paths.map((path) => formatShortFieldPath(path)));
-  return namesObject ? `${names} of ${object.kind} ${object.name}` : names;
+function nameField({ object }: Snapshot, path: FieldPath, namesObject: boolean): string {
+  const name = formatShortFieldPath(path);
+  return namesObject ? `${name} of ${object.kind} ${object.name}` : name;
 }
 
 function mayBeSecret(

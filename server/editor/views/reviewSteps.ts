@@ -1,12 +1,13 @@
 /** Lists the steps that the user must take after saving a review's edits: run its commands, and then apply. */
 
 import type { ReviewStep } from "../../../shared/protocol/review.ts";
+import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
 import { capitalize, toSanitizedLine } from "../../../shared/util/text.ts";
-import { listRemainingSteps, type RemainingStep } from "../../applyPlan/queries/public.ts";
+import { type CommandStep, listRemainingSteps, type RemainingStep } from "../../applyPlan/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../applyPlan/types/public.ts";
 import { describeOptionStep } from "../../checks/resolutions/public.ts";
 
-interface CommandLines {
+export interface CommandLines {
   readonly line: string;
   readonly undoLine?: string | undefined;
 }
@@ -32,15 +33,20 @@ function toReviewStep(step: RemainingStep, removal: UnownedFieldRemoval): Review
   switch (step.kind) {
     case "prerequisite":
       return { kind: "instruction", text: step.text };
-    case "command": {
-      const { purpose, lacksContext, effect, patch, line } = step.command;
-      const folder = effect.kind === "installPlugin" ? ", in the repository's top folder" : "";
-      const text = `Run the command to ${purpose}${lacksContext ? ", against its cluster" : ""}${folder}`;
-      return { kind: "command", text, line: step.line ?? (patch === undefined ? line : undefined) };
-    }
+    case "command":
+      return toCommandStep(step);
     case "apply":
       return toApplyStep(step.text, removal);
   }
+}
+
+function toCommandStep({ purpose, objects, commands, lines }: CommandStep): ReviewStep {
+  const cluster = commands.some(({ lacksContext }) => lacksContext) ? ", against its cluster" : "";
+  const folder = commands.some(({ effect }) => effect.kind === "installPlugin")
+    ? ", in the repository's top folder"
+    : "";
+  const text = `${capitalize(purpose)}${objects === "" ? "" : `: ${objects}`}${cluster}${folder}`;
+  return { kind: "command", text, line: lines && getShellSyntax().joinSteps(lines) };
 }
 
 function toApplyStep(

@@ -225,8 +225,6 @@ export interface AdvisedCommand {
   readonly isOptional?: true;
   /** The fields that the command takes out of the entries of edits by hand. */
   readonly freedPaths?: readonly FieldPath[];
-  /** Set if it also frees the fields of earlier choices. */
-  readonly replacesEarlier?: true;
   /** The fields that the command takes out of the last-applied annotation. */
   readonly forgottenPaths?: readonly FieldPath[];
   /** Set if the command reads the user's files, and so works only once the edits are saved. */

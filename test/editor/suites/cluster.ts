@@ -118,11 +118,6 @@ export const run: () => Promise<void> = suite({
       /^kubectl apply --server-side --force-conflicts --field-manager=team-cd -f forced\.yaml --context=admin /,
     );
     await closeReview();
-    await vscode.env.clipboard.writeText("");
-    await shows(lens, "Fails until forced · Keeping mine over kubectl scale");
-    await clickLens("Copy the forced apply");
-    await eventually("the same command", async () => assert.equal(await vscode.env.clipboard.readText(), copied));
-    await vscode.commands.executeCommand("notifications.clearAll");
     // `kubectl` is not on PATH here, so a function of that name calls ours.
     execFileSync("sh", {
       input: `kubectl() { "${cluster.kubectlPath}" "$@"; }\n${copied}`,

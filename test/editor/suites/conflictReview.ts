@@ -236,7 +236,7 @@ export const conflictReviewSteps: Tests = {
     assert.doesNotMatch((await textsInWebView("main")).join(), /--force-conflicts|Y2VydA/);
     await chooseInReview("mode", keepMine);
     await picture("post-renderer-decided");
-    const command = await acceptReviewAndCopy("and copy the command");
+    const command = await acceptReviewAndCopy("and copy");
     await picture("post-renderer-steps");
     assert.match(readFromDisk("queue/queue-prod-post-renderer/patches.yaml"), /server\.crt/);
     await runInShell(`export HELM_DATA_HOME="$PWD/queue/.helm"; ${command}`);
@@ -271,7 +271,7 @@ export const conflictReviewSteps: Tests = {
     await chooseInReview("conf", takeTheirs);
     await showsInReview("override the chart and your values from now on");
     await picture("post-renderer-pins");
-    await runInShell(`export HELM_DATA_HOME="$PWD/cache/.helm"; ${await acceptReviewAndCopy("and copy the command")}`);
+    await runInShell(`export HELM_DATA_HOME="$PWD/cache/.helm"; ${await acceptReviewAndCopy("and copy")}`);
     await executeCommand("workbench.action.closeAllEditors");
     await packChart("{{ .Values.size }}");
     await writeFile("cache/prod.yaml", "size: 2\n");

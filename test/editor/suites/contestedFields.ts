@@ -161,8 +161,8 @@ export const contestedFieldSteps: Tests = {
     await chooseInReview("image", takeTheirs);
     await acceptReviewAndCopy("copy the command");
     await runInShell(apply);
-    await showsVerdict("You still share containers[web].image with kubectl set");
-    assert.doesNotMatch((await textsInWebView("main")).join(), /✓/);
+    await eventually("only the command", async () => assert.equal((await textsInWebView(".steps li")).length, 1));
+    await showsInReview("Make 1 kept field yours again: Deployment unfreed");
     await picture("review-still-shared");
 
     await copyAndRunRemedy(/^kubectl patch/);
@@ -226,12 +226,12 @@ export const contestedFieldSteps: Tests = {
     await clickLens(takeTheirs);
     await eventually("the saved value", () => assert.equal(readFromDisk("levels/values.yaml"), "level: debug\n"));
     await eventually("no finding", () => assert.deepEqual(findings(template), []));
-    await shows(".notification-toast", "kubectl patch");
+    await shows(statusItem, "1 step left");
     await picture("kept-hotfix");
-    await vscode.env.clipboard.writeText("");
-    await click(".notification-toast .monaco-button", "Copy Command");
-    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /^kubectl patch/));
-    await runInShell(await vscode.env.clipboard.readText());
+    await click(statusItem, "1 step left");
+    await showsInReview("Make 1 kept field yours again: ConfigMap levels");
+    await runInShell(await acceptReviewAndCopy("Copy the command"));
+    await closeReview();
     assert.equal(
       await runInShell("helm upgrade levels levels >&2 && kubectl get configmap/levels -o 'jsonpath={.data.level}'"),
       "debug",

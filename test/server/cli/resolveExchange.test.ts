@@ -27,7 +27,7 @@ const editedProbe = "        livenessProbe:\n          tcpSocket:\n            p
 
 test("a default that nobody chose is replaced on recommendation", async () => {
   const { code, stdout } = await resolve(recreate, rolling(""), `${serverSide} --yes --write`);
-  expect(stdout).toContain("To let the next apply replace the old field, run");
+  expect(stdout).toContain("To let the next apply replace the old field (Deployment web), run");
   expect(stdout).toContain("The apply will then succeed");
   expect(stdout).not.toContain("will conflict");
   expect(code).toBe(0);

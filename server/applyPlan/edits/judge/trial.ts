@@ -19,22 +19,27 @@ import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import type { ApplyOption, Dispute, Outcome, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import type {
+  ApplyOption,
+  CommandRequest,
+  Dispute,
+  Outcome,
+  SimulationFailure,
+} from "../../../checks/resolutions/public.ts";
 import {
   causesNewFailure,
   describeOption,
-  findHarmOfCommands,
   hasError,
   listConsequencesOfApply,
   listLiveChanges,
   listPossibleConsequences,
   planCommands,
-  planCommandsWithFreeing,
+  planObjectCommands,
+  planRemainingCommands,
   selectIncidentalConsequences,
   setConflictsAside,
   simulateResolution,
   withApplyOptions,
-  withCommands,
   withLiveValues,
 } from "../../../checks/resolutions/public.ts";
 import { adjustApplierForDeployer } from "../../../desiredState/deployers/public.ts";
@@ -112,12 +117,15 @@ export async function tryChoices(
   const allOptions = written.choices.flatMap(({ proposal }) => proposal.options ?? []);
   const options = [...new Map(allOptions.map((option) => [option.kind, option])).values()];
   const choicesByObject = groupBy(written.choices, ({ object }) => object);
+  const isChosen = choices.every(({ policy, skipsFreeing }) => policy === "chosen" && !skipsFreeing);
+  const extent = isChosen ? (coversWholeApply ? "all" : "choices") : "required";
   const isReached = (object: UnitObject): boolean => {
     const { action } = object.planned;
     if (choicesByObject.has(object) || edited.snapshots.has(object) || options.some(({ kind }) => kind !== "force"))
       return true;
     // A hook is deleted and created again, which a simulated apply does not describe.
     if (object.planned.hook !== undefined && action !== "fail") return false;
+    if (extent === "all" && hasRemainingCommands(object)) return true;
     return action === "fail"
       ? coversWholeApply || options.length > 0
       : coversWholeApply && (action === "update" || action === "replace");
@@ -125,7 +133,12 @@ export async function tryChoices(
   const predicted: ObjectTrial[] = [];
   const commands = new Map(earlier.commands);
   for (const object of objects.filter(isReached)) {
-    const result = tryObject(object, { edited, earlier, options }, choicesByObject.get(object) ?? [], coversWholeApply);
+    const result = tryObject(
+      object,
+      { edited, earlier, options, extent },
+      choicesByObject.get(object) ?? [],
+      coversWholeApply,
+    );
     if (result === undefined) continue;
     if ("failure" in result) return result;
     predicted.push(result);
@@ -158,6 +171,12 @@ export async function tryChoices(
     steps: { files: written.files, targetIds, commands, options },
     dryRuns: new Map(results.flatMap(({ object, verified }) => (verified ? [[object.planned, verified]] : []))),
   };
+}
+
+/** Whether a command is left for the object although nothing is chosen for it. */
+export function hasRemainingCommands(object: UnitObject): boolean {
+  const snapshot = object.planned.hook === undefined ? getSnapshot(object) : undefined;
+  return snapshot !== undefined && planRemainingCommands(snapshot).length > 0;
 }
 
 function withUndoneChanges(choice: TriedChoice, results: readonly ObjectTrial[]): TriedChoice {
@@ -251,14 +270,16 @@ function withApplierAfterEdit(edited: EditedSnapshot, dispute: Dispute | undefin
   return adjusted.decided ? edited : { ...edited, applier: adjusted, policy: undefined };
 }
 
+interface TriedSteps extends Pick<CommandRequest, "extent"> {
+  readonly edited: EditedObjects;
+  readonly earlier: Change;
+  readonly options: readonly ApplyOption[];
+}
+
 /** Undefined for an object that is not compared with a live one, such as a hook. */
 function tryObject(
   object: UnitObject,
-  {
-    edited,
-    earlier,
-    options,
-  }: { readonly edited: EditedObjects; readonly earlier: Change; readonly options: readonly ApplyOption[] },
+  { edited, earlier, options, extent }: TriedSteps,
   choices: readonly WrittenChoice[],
   keepsConflictsOpen: boolean,
 ): ObjectTrial | SimulationFailure | undefined {
@@ -266,46 +287,42 @@ function tryObject(
   if (snapshot === undefined) return undefined;
   const key = readLiveKey(object, snapshot);
   const editedSnapshot = withApplierAfterEdit(edited.snapshots.get(object) ?? snapshot, choices[0]?.dispute);
-  const ownCommands = planCommands(snapshot, listLiveChanges(choices));
   // If the edit changes the content of a generated object, and so its name, the apply creates a new object, whose
   // fields no other manager owns. An object that is given up is not applied at all.
   if (editedSnapshot === "renamed" || editedSnapshot === "given-up") {
     const isGivenUp = editedSnapshot === "given-up";
-    const keepingCommands = isGivenUp ? ownCommands : [];
+    const keepingCommands = isGivenUp ? planCommands(snapshot, listLiveChanges(choices)) : [];
     if (keepingCommands === undefined) return { failure: "no command was found that keeps the live object" };
     const laterEdit = isGivenUp ? "notInFile" : "arrives";
     const triedChoices = choices.map((choice): TriedChoice => ({ ...choice, nextApply: "holds", laterEdit }));
     return {
       choices: triedChoices,
       object,
-      commands: keepingCommands,
+      commands: keepingCommands.map((command) => ({ ...command, objects: [key] })),
       effects: { object: key, consequences: [] },
       isAccepted: true,
       destroysOthersData: false,
       hasOpenConflict: false,
     };
   }
-  const commands = ownCommands && [...(earlier.commands.get(object.located.summary.id) ?? []), ...ownCommands];
-  const uncommanded =
-    editedSnapshot === snapshot ? snapshot : withLikelyReleasedManifest(editedSnapshot, getPatchOriginal(snapshot));
-  const commanded = commands && withCommands(uncommanded, commands);
-  if (ownCommands === undefined || commands === undefined || commanded === undefined)
-    return { failure: "no command was found that the API server accepts" };
+  const planned = planObjectCommands({
+    snapshot,
+    edited:
+      editedSnapshot === snapshot ? snapshot : withLikelyReleasedManifest(editedSnapshot, getPatchOriginal(snapshot)),
+    choices,
+    earlier: earlier.commands.get(object.located.summary.id) ?? [],
+    openPaths: listUndecidedPaths(object, choices),
+    extent,
+  });
+  if ("failure" in planned) return planned;
+  const { commanded } = planned;
   const isChosen = (path: FieldPath): boolean => choices.some(({ dispute }) => equalPaths(dispute.field.path, path));
   const conflictPaths = keepsConflictsOpen ? predict(commanded).conflicts.map(({ path }) => path) : [];
   const openPaths = conflictPaths.filter((path) => !isChosen(path));
   const prepare = (start: Snapshot): Snapshot => withApplyOptions(withLiveValues(start, openPaths), options);
   const prepared = prepare(commanded);
-  const harm = findHarmOfCommands(snapshot, ownCommands);
-  if (harm !== undefined) return { failure: `its command would ${harm}` };
   // The apply is tried with and without freeing the kept fields, since the user may skip that.
-  const mayFree =
-    commands.length === ownCommands.length &&
-    choices.every(({ policy, skipsFreeing }) => policy === "chosen" && !skipsFreeing);
-  const freeing = mayFree
-    ? planCommandsWithFreeing(snapshot, uncommanded, choices, listUndecidedPaths(object, choices))
-    : undefined;
-  const freed = freeing && prepare(freeing.after);
+  const freed = planned.freed && prepare(planned.freed);
   const triedChoices: TriedChoice[] = [];
   const disputes = choices.map(({ dispute }) => dispute);
   for (const choice of choices) {
@@ -338,7 +355,7 @@ function tryObject(
     choices: triedChoices,
     object,
     snapshots: { before: snapshot, after: prepared },
-    commands: freeing?.commands ?? commands,
+    commands: planned.commands.map((command) => ({ ...command, objects: [key] })),
     effects: {
       object: key,
       consequences,

@@ -4,7 +4,7 @@ import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { applyFails } from "../../../checks/rules/public.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
 import { noChange } from "../../edits/change.ts";
-import { type Trial, tryChoices } from "../../edits/judge/trial.ts";
+import { hasRemainingCommands, type Trial, tryChoices } from "../../edits/judge/trial.ts";
 import type { Choice, PlannedScope, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
 import {
   decidesToo,
@@ -41,13 +41,14 @@ export async function resolveUnit(
   const findings = scopes.flatMap(({ objects }) => objects.flatMap((object) => object.findings));
   const disputeCount = findings.filter(({ isDisputed }) => isDisputed).length;
   const merges = request.mergesPatches ? await findPatchMerges(scopes) : undefined;
-  if (disputeCount === 0 && merges === undefined) return { complete: (object) => object, recipe: undefined };
+  if (disputeCount === 0 && !request.mergesPatches) return { complete: (object) => object, recipe: undefined };
   const objects = listUnitObjects(scopes);
+  const hasSteps = merges !== undefined || (request.mergesPatches && objects.some(hasRemainingCommands));
   const diffsByFinding = buildDiffsByFinding(objects);
   const resolved = request.admits?.(unitId, disputeCount) === false ? [] : await resolveDisputes(objects, request);
   const completedFindings = new Map(resolved.map(({ target, finding }) => [target.finding, finding]));
   const trial =
-    completedFindings.size === 0 && merges === undefined
+    completedFindings.size === 0 && !hasSteps
       ? undefined
       : await tryChoices(objects, listChoices(resolved), true, merges ?? noChange, request.verifiesResult && onDryRun);
   const recipe = trial && (await toRecipe(objects, trial, request.commandFolder, merges !== undefined));

@@ -28,12 +28,14 @@ export async function shortenCommands(
     const [first] = pipelines;
     const line = first && composeShortLine(scope, scopeObjects, { edited, steps, folder });
     if (first === undefined || line === undefined) continue;
-    const forgottenPaths = pipelines.flatMap((pipeline) => pipeline.forgottenPaths ?? []);
     const replacedLines = new Set(pipelines.map((pipeline) => pipeline.line));
+    const forgottenPaths = pipelines.flatMap((pipeline) => pipeline.forgottenPaths ?? []);
+    const purpose = describeForgetting(forgottenPaths);
+    const changedObjects = commands.flatMap((command) => (replacedLines.has(command.line) && command.objects) || []);
     // The short command writes to every object of the file, so the patches that test a `generation` come first.
     commands = [
       ...commands.filter((command) => !replacedLines.has(command.line)),
-      { ...first, line, forgottenPaths, readsFiles: true, purpose: describeForgetting(forgottenPaths) },
+      { ...first, line, forgottenPaths, objects: changedObjects, readsFiles: true, purpose },
     ];
   }
   return { ...preview, commands };

@@ -16,7 +16,7 @@ import type { UnitBuild } from "../../builds/builds.ts";
 import { noChange } from "../../edits/change.ts";
 import { noEdits } from "../../edits/judge/approve.ts";
 import { approveFix } from "../../edits/judge/objects.ts";
-import { tryChoices } from "../../edits/judge/trial.ts";
+import { hasRemainingCommands, tryChoices } from "../../edits/judge/trial.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { listScopeObjects } from "../../edits/scopePlan.ts";
 import { findSourceFile } from "../../edits/sourceFiles.ts";
@@ -94,7 +94,9 @@ export async function planUnitRemoval(
       resolved.push(await chooseUnasked(objects, target, findRow(target), removed, options));
   const reviewedObjects = review === undefined ? [] : objects.filter((object) => isInScope({ object }, options));
   const notices = reviewedObjects.flatMap((object) => listNotices(object, resolved, removal.fields));
-  if (removal.fields.length + resolved.length === 0 && notices.every(({ isHarmless }) => isHarmless)) return removal;
+  const hasSteps = review !== undefined && !review.onlyRemoves && objects.some(hasRemainingCommands);
+  if (removal.fields.length + resolved.length === 0 && notices.every(({ isHarmless }) => isHarmless) && !hasSteps)
+    return removal;
   const resolvedByFieldId = new Map(resolved.map((result) => [getDisputedFieldId(result.target), result]));
   return {
     ...removal,

@@ -77,7 +77,10 @@ function simulateHandOver(snapshot: Snapshot, fields: readonly RemovedField[]): 
     ? planDisowning(snapshot, [replicasPath], (after) => !findDroppedFields(after).removed.some(isReplicaCount))
     : undefined;
   const advice = `${snapshot.scalerName} takes over only after this reset. To avoid it, give up Helm's ownership of replicas first`;
-  return acceptAdvice(snapshot, runCommand(snapshot, command), fields, { advice, command });
+  return acceptAdvice(snapshot, runCommand(snapshot, command), fields, {
+    advice,
+    command: command && { ...command, runsFirst: true },
+  });
 }
 
 /** Every replace deletes what others have written, under whichever field manager. */

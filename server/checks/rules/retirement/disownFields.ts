@@ -19,7 +19,7 @@ import { buildPatchCommand, toKubectlObjectTarget } from "../../../../shared/own
 import { pluralize } from "../../../../shared/util/text.ts";
 import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { EntryChange } from "./patches.ts";
-import { buildEntryPatch, type SiblingPatches } from "./patches.ts";
+import { buildEntryPatch } from "./patches.ts";
 
 /**
  * Takes the fields out of the applier's own entry, so that a server-side apply does not remove them. Undefined if that
@@ -51,7 +51,7 @@ export function planDisowning(
 export function planFreeing(
   snapshot: Snapshot,
   paths: readonly FieldPath[],
-  siblings?: SiblingPatches,
+  openPaths?: readonly FieldPath[],
 ): AdvisedCommand | undefined {
   const target = isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined) return undefined;
@@ -61,10 +61,10 @@ export function planFreeing(
   const leavesNoEntry = changes.filter(({ kind }) => kind === "remove").length === managedFields.length;
   const additions = leavesNoEntry ? entries.slice(0, 1).flatMap((entry) => copyToApplier(snapshot, entry)) : [];
   if (changes.length === 0 || (leavesNoEntry && additions.length === 0)) return undefined;
-  const patch = buildEntryPatch(snapshot, target.live, [...changes, ...additions], siblings);
+  const patch = buildEntryPatch(snapshot, target.live, [...changes, ...additions], openPaths);
   const purpose = `make the ${pluralize(paths.length, "field", "fields")} yours again`;
   const command = patch && buildPatchCommand(target, purpose, patch.operations);
-  return command && { ...command, freedPaths: sharedPaths, ...(siblings?.mayFollowOther && { replacesEarlier: true }) };
+  return command && { ...command, freedPaths: sharedPaths };
 }
 
 /**
@@ -78,7 +78,7 @@ function copyToApplier({ applier, object }: Snapshot, entry: ManagedFieldsEntry)
 }
 
 /** Finds those of the fields that edits by hand own, and the entries of these edits. */
-export function findManualOwnership(
+function findManualOwnership(
   snapshot: Snapshot,
   paths: readonly FieldPath[],
 ): { readonly entries: readonly ManagedFieldsEntry[]; readonly sharedPaths: readonly FieldPath[] } {

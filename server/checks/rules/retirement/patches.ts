@@ -43,25 +43,18 @@ export type EntryChange =
   | { readonly kind: "remove"; readonly before: ManagedFieldsEntry }
   | { readonly kind: "replace"; readonly before: ManagedFieldsEntry; readonly after: ManagedFieldsEntry };
 
-/** The other patches of the same entries that the user may hold, and may run before or after this one. */
-export interface SiblingPatches {
-  /** Set if one may have run that makes a part of the same changes. The entries then need not be as they were read. */
-  readonly mayFollowOther?: boolean;
-  /** The fields that one may take out of these entries. This patch then fails, since it would put them back. */
-  readonly pendingPaths?: readonly FieldPath[];
-}
-
 /**
  * Builds the patch that changes managedFields entries. The patch appends entries, so it needs no index. Appending can
  * replace an entry, because the server keeps only the later of two entries with the same identity. It can also remove
  * an entry, because the server drops an entry without fields. Returns undefined if a changed entry is not found in the
- * live object.
+ * live object. A later choice may take the `openPaths` out of these entries. The patch then fails, since it would put
+ * them back.
  */
 export function buildEntryPatch(
   snapshot: Snapshot,
   live: LiveObject,
   changes: readonly EntryChange[],
-  { mayFollowOther = false, pendingPaths = [] }: SiblingPatches = {},
+  openPaths: readonly FieldPath[] = [],
 ): ReversiblePatch | undefined {
   const storedEntries = listAt(live.object, "metadata", "managedFields");
   const changedEntries = changes.filter((change) => change.kind !== "add").map(({ before }) => before);
@@ -92,8 +85,8 @@ export function buildEntryPatch(
   const restoredEntries = changes.map((change) => (change.kind === "add" ? toEmptyEntry(change.after) : change.before));
   return {
     operations: [
-      ...(mayFollowOther ? listContentTests(snapshot, live) : tests),
-      ...changedEntries.flatMap((entry) => listOwnershipTests(storedEntries, entry, pendingPaths)),
+      ...tests,
+      ...changedEntries.flatMap((entry) => listOwnershipTests(storedEntries, entry, openPaths)),
       ...removals,
       ...appendedEntries.map(createAppendOperation),
     ],

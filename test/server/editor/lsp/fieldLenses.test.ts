@@ -1,4 +1,4 @@
-/** Where the lenses of contested fields stand, and what they show once the user has decided. */
+/** Where the lenses of contested fields stand, and what they show. */
 import { execFileSync } from "node:child_process";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -17,13 +17,12 @@ import { requestReview } from "../../../support/review.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { plainFiles, startWorkspace, type TestWorkspace } from "../../../support/workspace.ts";
 
-function printLive(name: string, time = "2026-01-02T00:00:00Z"): string {
+function printLive(name: string): string {
   return JSON.stringify(liveObject(name))
     .replace("kube-controller-manager", "kubectl-edit")
-    .replace('"subresource":"scale"', `"time":"${time}"`);
+    .replace('"subresource":"scale"', '"time":"2026-01-02T00:00:00Z"');
 }
 
-const apiManifest = manifest.replace("name: web\n", "name: api\n");
 const fieldOf = (name: string): string => `Deployment/shop/${name}:.spec.replicas`;
 
 async function listRows({ editor }: TestWorkspace, uri: string): Promise<readonly string[]> {
@@ -40,44 +39,14 @@ function waitForRow(workspace: TestWorkspace, uri: string, text: string): Promis
   );
 }
 
-async function chooseMine({ editor, request }: TestWorkspace, uri: string, names: readonly string[]): Promise<void> {
-  const choices = Object.fromEntries(names.map((name) => [fieldOf(name), "keep-mine"]));
-  const { fingerprint } = await requestReview(editor, { uri, choices });
-  await request(acceptReviewRequest, { uri, choices, fingerprint });
-}
-
-test("after Keep mine the lens offers the command, until the other manager writes again", async () => {
+test("the lens follows the files and the cluster, and not an accepted review", async () => {
   const workspace = await startWorkspace({ "web.yaml": manifest, "live/web.json": printLive("web") });
   const uri = await workspace.open("web.yaml");
-  await waitForRow(workspace, uri, "Conflict with kubectl edit");
-  await chooseMine(workspace, uri, ["web"]);
-  expect(await waitForRow(workspace, uri, "Keeping mine")).toEqual([
-    "$(error) Fails until forced · Keeping mine over kubectl edit | Copy the forced apply",
-  ]);
-  expect(await workspace.request(liveValuesRequest, { uri, firstLine: 0, lastLine: 20 })).toEqual([
-    { line: 6, text: "live: 5" },
-  ]);
-  workspace.write("live/web.json", printLive("web", "2026-01-03T00:00:00Z"));
-  await workspace.editor.connection.sendNotification("workspace/didChangeWatchedFiles", {
-    changes: [{ uri: workspace.uriOf("live/web.json"), type: 2 }],
-  });
-  expect((await waitForRow(workspace, uri, "Conflict with kubectl edit")).join()).not.toContain("force");
-});
-
-test("a decided conflict does not mention force while another file of the apply has an open one", async () => {
-  const workspace = await startWorkspace({
-    "kustomization.yaml": "namespace: shop\nresources: [web.yaml, api.yaml]\n",
-    "web.yaml": manifest,
-    "api.yaml": apiManifest,
-    "live/web.json": printLive("web"),
-    "live/api.json": printLive("api"),
-  });
-  const uri = await workspace.open("web.yaml");
-  await waitForRow(workspace, uri, "Conflict with kubectl edit");
-  await chooseMine(workspace, uri, ["web"]);
-  const rows = await waitForRow(workspace, uri, "Keeping mine");
-  expect(rows.at(-1)).toBe("Keeping mine over kubectl edit | Resolve the other conflicts…");
-  expect(rows.join()).not.toContain("force");
+  const rows = await waitForRow(workspace, uri, "Conflict with kubectl edit");
+  const choices = { [fieldOf("web")]: "keep-mine" };
+  const { fingerprint } = await requestReview(workspace.editor, { uri, choices });
+  await workspace.request(acceptReviewRequest, { uri, choices, fingerprint });
+  expect(await listRows(workspace, uri)).toEqual(rows);
 });
 
 test("each contested line has its live value, and a base has that of its overlay", async () => {

@@ -182,7 +182,7 @@ test("a take-over ends in a short command, whose patch and undo are written only
     })) as Review;
   expect((await accept("outdated")).steps[1]).toEqual({
     kind: "command",
-    text: "Run the command to take over from Terraform, against its cluster",
+    text: "Take over from Terraform: Deployment web, against its cluster",
   });
   expect(existsSync(patchFolder)).toBe(false);
 
