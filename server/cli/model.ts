@@ -107,6 +107,8 @@ export interface PlanRun {
   readonly hasOnlyAffectedUnits?: boolean;
   /** Whether a loss of data fails the run. */
   readonly failsOnLoss?: boolean;
+  /** The user's `--fail-on`, if that lets a loss of data pass. */
+  readonly lossPassedBy?: string | undefined;
   /** False where some input could not be read. */
   readonly isComplete: boolean;
 }

@@ -16,7 +16,7 @@ import { evaluateTrees, parseDocumentTrees } from "./documents.ts";
 import { findEndAfterComments } from "./dropFields.ts";
 import { isScopeName, scopeNameHint } from "./gapCause.ts";
 import { findGlobLimitError } from "./glob.ts";
-import { startOfLine } from "./lineIndex.ts";
+import { createLineIndex, type LineIndex, startOfLine } from "./lineIndex.ts";
 import { findFieldLocations } from "./locate.ts";
 import type { ManifestProblem, Range, TextEdit } from "./model.ts";
 import { describeDuplicateKey, toDiagnosticRange } from "./parseDocument.ts";
@@ -78,6 +78,8 @@ interface FindingSuppression {
   readonly field?: string;
   /** The last day on which the suppression applies, as YYYY-MM-DD. */
   readonly until?: string;
+  /** The one object that is meant, as in "PersistentVolumeClaim shop/scratch", and the entry's line, counted from 1. */
+  readonly object?: { readonly name: string; readonly line: number };
 }
 
 export interface ParsedPathRules {
@@ -121,6 +123,7 @@ export type UserChosenPathRule = Pick<PathRule, "path"> &
     | Required<Pick<PathRule, "overlay">>
     | Required<Pick<PathRule, "roles">>
     | DeploymentChoice
+    | { readonly ignores: readonly [Readonly<Record<"code" | "object" | "reason", string> & { field?: string }>] }
   );
 
 /**
@@ -135,9 +138,12 @@ export function computeEditsToAddPathRule(text: string, rule: UserChosenPathRule
   const addedValuesByKey = new Map(
     Object.entries({ ...addedRule, chart: addedRule?.chart?.reference, version: addedRule?.chart?.version }),
   );
-  return Object.entries(rule).every(([key, value]) => printSetting(addedValuesByKey.get(key)) === printSetting(value))
-    ? edits
-    : undefined;
+  // An entry of `ignores` is read without its reason, so its object stands for it.
+  const isAdded = ([key, value]: [string, unknown]): boolean =>
+    "ignores" in rule && key === "ignores"
+      ? addedRule?.ignores?.[0]?.object?.name === rule.ignores[0].object
+      : printSetting(addedValuesByKey.get(key)) === printSetting(value);
+  return Object.entries(rule).every(isAdded) ? edits : undefined;
 }
 
 /** Prints a setting for comparison. A list of one item prints like that item, since `values: a` is read as `[a]`. */
@@ -227,12 +233,13 @@ const knownRuleKeys = [
   "dataKinds",
   "deploymentInput",
 ];
-const knownIgnoreKeys = ["code", "reason", "field", "until"];
+const knownIgnoreKeys = ["code", "reason", "object", "field", "until"];
 
 class PathRulesReader {
   readonly problems: ProjectConfigProblem[] = [];
   private readonly text: string;
   private readonly root: YamlNode;
+  private lineIndex: LineIndex | undefined;
 
   constructor(text: string, root: YamlNode) {
     this.text = text;
@@ -326,14 +333,26 @@ class PathRulesReader {
     const reason = item.get("reason");
     const field = item.get("field");
     const until = item.get("until");
+    const name = item.get("object");
     if (typeof code !== "string") return this.reportWarning(ignorePath, "an item of ignores needs the key code");
     if (typeof reason !== "string" || reason.trim() === "")
       return this.reportWarning(ignorePath, `${code} is not ignored: add a reason`);
     if (field !== undefined && typeof field !== "string") return this.reportWarning(ignorePath, "field must be a text");
-    if (until === undefined) return { code, ...(field !== undefined && { field }) };
-    if (typeof until !== "string" || !/^\d{4}-\d{2}-\d{2}$/.test(until))
+    if (name !== undefined && typeof name !== "string")
+      return this.reportWarning(ignorePath, `${code} is not ignored: object is a text, KIND NAMESPACE/NAME`);
+    if (until !== undefined && (typeof until !== "string" || !/^\d{4}-\d{2}-\d{2}$/.test(until)))
       return this.reportWarning(ignorePath, `${code} is not ignored: until is a day, YYYY-MM-DD`);
-    return { code, until, ...(field !== undefined && { field }) };
+    return {
+      code,
+      ...(until !== undefined && { until }),
+      ...(field !== undefined && { field }),
+      ...(name !== undefined && { object: { name, line: this.findLine(ignorePath) } }),
+    };
+  }
+
+  private findLine(path: FieldPath): number {
+    this.lineIndex ??= createLineIndex(this.text);
+    return this.lineIndex.positionAt(this.findKeyOrItemRange(path).start).line + 1;
   }
 
   private readAliases(settingPath: FieldPath, value: Value): PathRule["aliases"] {

@@ -95,8 +95,10 @@ describe.concurrent.each(["helm3", "helm4"] as const)("%s", (helm) => {
       project.write("chart/templates/all.yaml", configMap("settings", hook));
       const result = await project.check(check);
       expect(result.findings).toEqual(isReported ? ["chart/templates/all.yaml:7 warning removes-object"] : []);
-      // Annotating the live object helps only if the upgrade does not run the hook.
-      expect(findFinding(result, "removes-object")?.command !== undefined).toBe(hook.includes("pre-install"));
+      // Only an object with data gets a command. Annotating it helps only if the upgrade does not run the hook.
+      project.write(".field-ownership.yaml", 'paths: [{path: "**", dataKinds: {ConfigMap: true}}]\n');
+      const { command } = findFinding(await project.check(check), "removes-object") ?? {};
+      expect(command !== undefined).toBe(hook.includes("pre-install"));
       await project.helm("upgrade shop chart");
       expect(await exists(project, "configmap/settings")).toBe(survives);
     },

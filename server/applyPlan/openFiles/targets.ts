@@ -147,10 +147,10 @@ export function createTargetResolver(
       return { ...(Object.fromEntries(severityEntries) as SeverityByRuleCode), ...rules?.severities };
     },
     listActiveIgnores(rules) {
-      const unexpiredIgnores = (rules?.ignores ?? []).filter(
-        ({ until }) => until === undefined || until >= today.get(),
-      );
-      return unexpiredIgnores.map(({ code, field }) => ({ code, field }));
+      const { ignores = [], file = "" } = rules ?? {};
+      return ignores
+        .filter(({ until }) => until === undefined || until >= today.get())
+        .map(({ code, field, object }) => ({ code, field, ...(object && { object: { ...object, file } }) }));
     },
   };
 }

@@ -4,6 +4,7 @@
  */
 
 import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
+import { isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
 import { type Severity, verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import type { RowEffect } from "../../checks/rules/public.ts";
@@ -83,7 +84,7 @@ export function getVerdict(plans: readonly Plan[]): ApplyVerdict {
 
 function judge({ plans, changedFiles, isComplete = true }: JudgedRun): ApplyVerdict {
   const summary = summarize(plans);
-  const findings = listFindings(plans);
+  const findings = listFindings(plans).filter((finding) => !isAcceptedLoss(finding));
   const sentObjects = listSentObjects(plans).filter(isInScope);
   const uncheckedFileCount = selectUncountedFiles(changedFiles).length;
   const dryRuns = judgeDryRuns(sentObjects);

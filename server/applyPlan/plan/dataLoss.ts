@@ -3,6 +3,7 @@
  * objects, once.
  */
 
+import { reportsLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
@@ -11,8 +12,8 @@ import type { PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import { getStoredKey, listFindings } from "./summary.ts";
 
-export function losesData({ verdict, severity }: Pick<PlanFinding, "verdict" | "severity">): boolean {
-  return severity !== "hint" && (verdict === "losesData" || verdict === "mayLoseData");
+export function losesData(finding: Pick<PlanFinding, "verdict" | "severity">): boolean {
+  return finding.severity !== "hint" && reportsLoss(finding);
 }
 
 /**
@@ -31,10 +32,9 @@ export function findDataLoss(
 ): DataLoss | undefined {
   const losses = new Set(findings.filter(losesData));
   if (losses.size === 0) return undefined;
-  const isClaim = ({ kind }: ObjectName): boolean => kind === "PersistentVolumeClaim";
   const names = listLostObjects(plans, [...losses])
     .toSorted((a, b) => Number(isClaim(b)) - Number(isClaim(a)))
-    .map((object) => formatObjectKey(isClaim(object) ? { ...object, kind: "PVC" } : object));
+    .map(formatLostObject);
   const isUnnamedLoss = (finding: PlanFinding): boolean => losses.has(finding) && finding.lostObjects === undefined;
   const unitNames = plans
     .filter((plan) => plan.findings.some(isUnnamedLoss))
@@ -44,6 +44,14 @@ export function findDataLoss(
     subject: others.length === 0 ? first : `${first} and ${others.length} more`,
     isCertain: [...losses].some(isCertainLoss),
   };
+}
+
+function isClaim({ kind }: ObjectName): boolean {
+  return kind === "PersistentVolumeClaim";
+}
+
+export function formatLostObject(object: ObjectName): string {
+  return formatObjectKey(isClaim(object) ? { ...object, kind: "PVC" } : object);
 }
 
 export function isCertainLoss({ verdict, isDeferred }: PlanFinding): boolean {

@@ -2,11 +2,13 @@
  * Merges the findings that share a cause, for display. The plans, the counts and the JSON report keep every finding.
  */
 
+import { isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
 import {
   composeFindingHeadline,
   composeMessageWithCommand,
   rewordFinding,
 } from "../../../shared/ownership/model/finding.ts";
+import { joinKeepCommands } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
@@ -29,6 +31,7 @@ type Output = "editor" | "annotations" | "terminal";
 export function foldProblems(plans: readonly Plan[], output: Output = "editor"): readonly Plan[] {
   function getCauseKey(finding: ObjectFinding<PlanFinding>): unknown {
     const { code, severity, file, range, detail, isDeferred, managers, unitName, verdict } = finding;
+    if (isAcceptedLoss(finding)) return finding;
     const place = [severity, file, range.start, isDeferred].join("\n");
     if (isDeletion(finding)) return `${place} ${verdict === "keeps"}`;
     return output !== "terminal" && managers.length === 0 ? [place, code, unitName, detail].join("\n") : finding;
@@ -46,7 +49,12 @@ export function foldProblems(plans: readonly Plan[], output: Output = "editor"):
       const others = othersByFirst.get(finding);
       if (others === undefined) return [];
       if (others.length === 0) return [finding];
-      return [losesData(finding) ? foldLoss(finding, others, plans, plan, output) : foldOthers(finding, others, plan)];
+      const isDeleted = isDeletion(finding) && finding.verdict !== "keeps";
+      return [
+        isDeleted || losesData(finding)
+          ? foldDeletions(finding, others, plans, plan, output)
+          : foldOthers(finding, others, plan),
+      ];
     }
     return {
       ...plan,
@@ -68,38 +76,72 @@ function rankLoss({ verdict, dataLoss }: ObjectFinding<PlanFinding>): number {
   return Number(dataLoss === true) + Number(verdict === "losesData");
 }
 
-/** The message names only objects that lose data. What is merely deleted with them is related information. */
-function foldLoss(
+/** How many objects a merged finding names. A plan lists the others among its deletions. */
+export const maxNamedDeletions = 10;
+
+/**
+ * Names each deleted object once, with one command for all. A loss's message names only objects that lose data, and
+ * what is merely deleted with them is related information.
+ */
+function foldDeletions(
   first: ObjectFinding<PlanFinding>,
   others: readonly ObjectFinding<PlanFinding>[],
   plans: readonly Plan[],
   plan: Plan,
   output: Output,
 ): ObjectFinding<PlanFinding> {
-  const otherLosses = others.filter(losesData);
-  const deletions = others.filter((other) => !losesData(other));
-  const lostObjects = listLostObjects(plans, [first, ...otherLosses]);
-  const namedObjects = new Set(listLostObjects(plans, [first]).map(formatObjectKey));
-  const furtherNames = lostObjects.map(formatObjectKey).filter((name) => !namedObjects.has(name));
-  const verb = otherLosses.every(isCertainLoss) ? "is" : "may be";
-  const furtherLosses = furtherNames.length === 0 ? [] : [`The data of ${formatList(furtherNames)} ${verb} lost too`];
-  const notes = [...(first.notes ?? []), ...furtherLosses];
-  const warnings = [...(first.warnings ?? []), ...furtherLosses];
-  const related =
-    output === "editor"
-      ? summarizeDeletions(first, deletions, plans)
-      : [...otherLosses, ...deletions].map((other) => toRelated(first, other, plan));
-  return { ...rewordFinding(first, { notes, warnings, lostObjects }), related: [...first.related, ...related] };
+  const peers = others.filter((other) => losesData(other) === losesData(first));
+  const lostObjects = listLostObjects(plans, [first, ...peers]);
+  const furtherNames = listFurtherNames(
+    plans,
+    first,
+    peers.filter(({ code }) => losesData(first) || code === removesObject.code),
+  );
+  const sentence = losesData(first)
+    ? `The data of ${furtherNames} ${peers.every(isCertainLoss) ? "is" : "may be"} lost too`
+    : `It ${chooseDeletionVerb(peers)} ${furtherNames}`;
+  const sentences = furtherNames === "" ? [] : [sentence];
+  // The finding of another unit or rule has a cause of its own, and its command may be for another cluster. That of a
+  // deployer object says why the others go.
+  const ownFindings = new Set(plan.objects.flatMap(({ removal, findings }) => (removal?.cascades ? [] : findings)));
+  const isAlike = (other: ObjectFinding<PlanFinding>): boolean => other.code === first.code && ownFindings.has(other);
+  const isSummarized = (other: ObjectFinding<PlanFinding>): boolean =>
+    isAlike(other) || (output === "editor" && losesData(first));
+  // The terminal lists these among the plan's deletions.
+  const harmless = output === "terminal" ? [] : others.filter((other) => !peers.includes(other) && isSummarized(other));
+  const harmlessNames = listFurtherNames(plans, first, harmless);
+  const related = [
+    ...first.related,
+    ...others.filter((other) => !isSummarized(other)).map((other) => toRelated(first, other, plan)),
+    ...(harmlessNames === ""
+      ? []
+      : [{ file: first.file, range: first.range, message: `it ${chooseDeletionVerb(harmless)} ${harmlessNames}` }]),
+  ];
+  const alike = [first, ...others.filter(isAlike)];
+  const statement = {
+    notes: [...(first.notes ?? []), ...sentences],
+    ...(losesData(first) && { warnings: [...(first.warnings ?? []), ...sentences] }),
+    lostObjects,
+    ...(first.code === removesObject.code && {
+      command: joinKeepCommands(alike.flatMap(({ command }) => command ?? [])),
+    }),
+  };
+  const acceptingEntries = [first, ...others].flatMap((finding) => finding.acceptingEntries ?? []);
+  return { ...rewordFinding(first, statement), related, ...(acceptingEntries.length > 0 && { acceptingEntries }) };
 }
 
-function summarizeDeletions(
-  { file, range }: ObjectFinding<PlanFinding>,
-  deletions: readonly ObjectFinding<PlanFinding>[],
-  plans: readonly Plan[],
-): ObjectFinding<PlanFinding>["related"] {
-  const names = listLostObjects(plans, deletions).map(formatObjectKey);
-  const verb = deletions.every(({ verdict }) => verdict === "changes") ? "also deletes" : "may also delete";
-  return names.length === 0 ? [] : [{ file, range, message: `it ${verb} ${formatList(names)}` }];
+/** Names the objects that `others` delete, and `first` does not. */
+function listFurtherNames(plans: readonly Plan[], first: PlanFinding, others: readonly PlanFinding[]): string {
+  const named = new Set(listLostObjects(plans, [first]).map(formatObjectKey));
+  const names = listLostObjects(plans, [first, ...others]).map(formatObjectKey);
+  return formatList(
+    names.filter((name) => !named.has(name)),
+    maxNamedDeletions,
+  );
+}
+
+function chooseDeletionVerb(deletions: readonly PlanFinding[]): string {
+  return deletions.every(({ verdict }) => verdict === "changes") ? "also deletes" : "may also delete";
 }
 
 function foldOthers(
@@ -107,10 +149,7 @@ function foldOthers(
   others: readonly ObjectFinding<PlanFinding>[],
   plan: Plan,
 ): ObjectFinding<PlanFinding> {
-  // A reinstall finding is on the HelmRelease but about its release's objects, so it does not count as another object.
-  const count = others.filter(({ code }) => code !== reinstallsRelease.code).length;
-  const notes = [...(first.notes ?? [])];
-  if (count > 0) notes.push(`It also affects ${formatCount(count, "more object")}`);
+  const notes = [...(first.notes ?? []), `It also affects ${formatCount(others.length, "more object")}`];
   return {
     ...rewordFinding(first, { notes }),
     related: [...first.related, ...others.map((other) => toRelated(first, other, plan))],

@@ -197,7 +197,7 @@ export function createFindingAt(
   object: ObjectKey,
   statement: FindingStatement & { readonly severity?: Severity },
 ): ObjectFinding<PlanFinding> | undefined {
-  const finding = createFindingUnlessSuppressed(config, rule, { ...statement, path, range });
+  const finding = createFindingUnlessSuppressed({ ...config, object }, rule, { ...statement, path, range });
   return finding && { ...finding, file, object, related: [] };
 }
 

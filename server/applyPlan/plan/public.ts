@@ -1,5 +1,6 @@
 /** What other groups may use of this folder: assembling, summarizing and wording plans. */
 
+export { describeAcceptedLosses, listAcceptedLosses } from "./acceptedLosses.ts";
 export { type ApplyVerdict, countDeletionGaps, countOtherErrors, getRunVerdict, getVerdict } from "./applyVerdict.ts";
 export {
   type DataLoss,
@@ -7,9 +8,10 @@ export {
   findDataLoss,
   findRestatedLosses,
   getSubject,
+  listLostObjects,
   losesData,
 } from "./dataLoss.ts";
-export { foldProblems } from "./foldProblems.ts";
+export { foldProblems, maxNamedDeletions } from "./foldProblems.ts";
 export { assemblePlan } from "./fragment.ts";
 export { createFindingAt, createObjectFinding, markRefused, withFinding } from "./linkedObjects.ts";
 export { type FindingOccurrence, listFindingsForEditor, listOccurrences } from "./listedFindings.ts";

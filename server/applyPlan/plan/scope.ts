@@ -1,7 +1,10 @@
 /** Moves what the user has accepted as unknowable out of a plan's gaps. Whatever could be checked is still reported. */
+import { acceptLosses, isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
+import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import type { NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import type { Gap, Plan } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
+import { losesData } from "./dataLoss.ts";
 
 /** `listAccepted` returns the causes and kinds that are out of scope for a file. */
 export function applyScope(plan: Plan, listAccepted: (file: string) => readonly string[]): Plan {
@@ -23,7 +26,15 @@ export function applyScope(plan: Plan, listAccepted: (file: string) => readonly 
 
 /** The finding about a deletion that was not checked says no more than its gap, and so is accepted with it. */
 function toOutOfScope(planned: PlannedObject): PlannedObject {
-  return { ...planned, action: "outOfScope", ...(planned.removal && { findings: [] }) };
+  if (planned.removal === undefined) return { ...planned, action: "outOfScope" };
+  const findings = planned.findings.flatMap((finding) => {
+    if (!losesData(finding)) return isAcceptedLoss(finding) ? finding : [];
+    return rewordFinding(
+      acceptLosses(finding, planned.object, () => ({ kind: "outOfScope" })),
+      {},
+    );
+  });
+  return { ...planned, action: "outOfScope", findings };
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Fix } from "../../checks/fixes/public.ts";
 import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import type { DisablingChartValue } from "../../desiredState/render/public.ts";
 import type { Approved, FileEdits } from "./change.ts";
-import type { LossFixes } from "./lossFixes.ts";
+import type { AcceptingEntry, LossFixes } from "./lossFixes.ts";
 import type { DisputeReport } from "./resolutions.ts";
 
 /** A finding of a plan, located in one of the unit's source files. */
@@ -70,6 +70,8 @@ interface InPlan extends LocatedFinding, SourceLocation {
   readonly diff?: FieldDiff;
   /** The edits that prevent the data loss that this finding reports. Set only in the editor's plan of a change. */
   readonly lossFixes?: LossFixes;
+  /** For each object whose data is lost, the entry that would accept that. */
+  readonly acceptingEntries?: readonly AcceptingEntry[];
 }
 
 interface InOpenFile extends LocatedFinding {

@@ -3,6 +3,7 @@
  * can print their texts.
  */
 
+import type { UserChosenPathRule } from "../../../shared/manifest/pathRules.ts";
 import type { FileEdits } from "./change.ts";
 
 /** Makes one edit on top of earlier ones. Undefined if it cannot be made safely. */
@@ -16,6 +17,15 @@ export interface LossFixes {
   readonly removed?: string | undefined;
   /** The path of the deleted file that causes the loss, if no line refers to it. */
   readonly deletedFile?: string | undefined;
+}
+
+/** The entry of `.field-ownership.yaml` that accepts the loss of one object. */
+export interface AcceptingEntry {
+  readonly file: string;
+  readonly isNewFile: boolean;
+  readonly rule: Extract<UserChosenPathRule, { readonly ignores: unknown }>;
+  /** Adds the entry to the file. */
+  readonly step: FixStep;
 }
 
 /** Keeps the data of all objects that one finding loses. */

@@ -13,7 +13,7 @@ export type {
   UnitFinding,
 } from "./findings.ts";
 export type { FieldSite, LinkedReference, ObjectLinks } from "./links.ts";
-export type { FixStep, KeepFix, LossFixes } from "./lossFixes.ts";
+export type { AcceptingEntry, FixStep, KeepFix, LossFixes } from "./lossFixes.ts";
 export type { Gap, InputChange, Plan, PredictedUnit, RuleSettings, SourceTexts, UnappliedChange } from "./plan.ts";
 export type {
   BeforeAfterStates,

@@ -20,6 +20,7 @@ import { applyFails } from "../rules/deployment/applyFails.ts";
 import { findDiagnosticRange } from "../rules/locateFinding.ts";
 import { takesOver } from "../rules/ownership/takesOver.ts";
 import type { PlainFinding, UnitRule } from "../rules/rule.ts";
+import { getRuleConfig } from "../rules/suppression.ts";
 import { invalidField } from "../rules/validity/invalidField.ts";
 import { statusIgnored } from "../rules/validity/statusIgnored.ts";
 import { unknownField } from "../rules/validity/unknownField.ts";
@@ -170,8 +171,7 @@ function isSameAt(before: Value | undefined, after: Value | undefined): boolean 
 
 /** Empty if the user has switched the rule off. */
 function report(snapshot: Snapshot, rule: UnitRule, finding: PlainFinding): readonly Finding[] {
-  const { levels, ignores, document } = snapshot;
   const located = { ...finding, ...findDiagnosticRange(snapshot, finding), operation: "Saving" } as const;
-  const reported = createFindingUnlessSuppressed({ levels, ignores, text: document.text }, rule, located);
+  const reported = createFindingUnlessSuppressed(getRuleConfig(snapshot), rule, located);
   return reported === undefined ? [] : [reported];
 }

@@ -10,6 +10,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
 import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
+import { isAcceptedLoss, reportsLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
 import {
   composeAdvice,
   composeFindingMessage,
@@ -39,7 +40,7 @@ import { belongsToLaterCopy, isOverruledByServer } from "./overruled.ts";
 import type { PlainFinding, RowFinding, Rule, RuleFinding, RuleReport, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 import { selectReports, withoutSilencedRows } from "./selectReports.ts";
-import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
+import { applyRuleConfig, getRuleConfig, type RuleConfig } from "./suppression.ts";
 import { foldConditionalReports } from "./threeWayDiff/conditionalReport.ts";
 import { addRowRemarks } from "./threeWayDiff/rowRemarks.ts";
 import { raiseToRows } from "./threeWayDiff/severity.ts";
@@ -170,11 +171,11 @@ function listPossibleLosses(
   return findingsPerApplier
     .flatMap((findings) => [...findings])
     .flatMap(([key, draft]) => {
-      if (draft.verdict !== "losesData" && draft.verdict !== "mayLoseData") return [];
+      if (!reportsLoss(draft) && !isAcceptedLoss(draft)) return [];
       const loss: UnadvisedDraft = {
         ...addApplierCondition(draft),
         severity: draft.severity === "error" ? "warning" : draft.severity,
-        verdict: "mayLoseData",
+        verdict: isAcceptedLoss(draft) ? "possiblyChanges" : "mayLoseData",
       };
       return [[key, loss] as const];
     });
@@ -216,7 +217,6 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): readonly Rul
 
 /** Locates a finding, and gives it its severity. Undefined if it is suppressed. */
 function toDraft(snapshot: Snapshot, { rule, finding: ruleFinding }: RuleReport): UnadvisedDraft | undefined {
-  const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
   const statement = ruleFinding.rows === undefined ? ruleFinding : stateRowFinding(snapshot, rule, ruleFinding);
   const qualifiedFinding = softenFindingForUnknownInputs(
     snapshot,
@@ -227,8 +227,10 @@ function toDraft(snapshot: Snapshot, { rule, finding: ruleFinding }: RuleReport)
     },
     rule.severity,
   );
-  const draft = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
-  if (draft === undefined || isIgnoredAtItem(snapshot, rule.code, draft.path)) return undefined;
+  if (qualifiedFinding === undefined) return undefined;
+  const hasItemComment = isIgnoredAtItem(snapshot, rule.code, qualifiedFinding.path);
+  const draft = draftUnlessSuppressed(getRuleConfig(snapshot), rule, qualifiedFinding, hasItemComment);
+  if (draft === undefined) return undefined;
   const causeTexts = draft.causeTexts ?? listHarmfulChanges(snapshot, draft);
   return { ...draft, ...(causeTexts && { causeTexts }), origin: { snapshot, finding: ruleFinding } };
 }
@@ -308,9 +310,6 @@ function downgradeIfVersionDependent(
   return caveat === undefined ? {} : { severity: "warning", ...addCaveat(caveat) };
 }
 
-/** The user's severities and suppressions. */
-type RuleConfig = Pick<Snapshot, "levels"> & Suppressions;
-
 type PartialFinding = Partial<Draft> & FindingStatement & Pick<Finding, "path" | "range">;
 
 /** Builds a finding at a text range with the configured severity; undefined if it is suppressed. */
@@ -339,13 +338,22 @@ function withoutHarmfulCommand(draft: Draft, snapshot: Snapshot | undefined): Dr
   return { ...draft, ...composeAdvice(draft.adviceWithoutCommand ?? draft, explanation), command: undefined };
 }
 
-function draftUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Draft | undefined {
+function draftUnlessSuppressed(
+  config: RuleConfig,
+  rule: UnitRule,
+  partialFinding: PartialFinding,
+  hasItemComment = false,
+): Draft | undefined {
   const { code } = rule;
-  const severity = config.levels[code] ?? partialFinding.severity ?? rule.severity;
-  if (severity === "off" || isFindingSuppressed(config, code, printPath(partialFinding.path), partialFinding.range))
-    return undefined;
+  const ownSeverity = partialFinding.severity ?? rule.severity;
+  const severity = ownSeverity === "off" ? (config.levels[code] ?? "off") : ownSeverity;
+  if (severity === "off") return undefined;
   const dataLoss = partialFinding.verdict === "losesData" && { dataLoss: true };
-  return { ...findingDefaults, ...partialFinding, ...dataLoss, code, severity };
+  return applyRuleConfig(
+    config,
+    { ...findingDefaults, ...partialFinding, ...dataLoss, code, severity },
+    hasItemComment,
+  );
 }
 
 /** Defaults for the properties that a rule omits from a finding. */

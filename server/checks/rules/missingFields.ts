@@ -14,7 +14,7 @@ import {
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { findDiagnosticRange, isIgnoredAtItem } from "./locateFinding.ts";
 import type { RowFinding, RuleFinding } from "./rule.ts";
-import { isFindingSuppressed } from "./suppression.ts";
+import { getRuleConfig, hasIgnoreEntry, isFindingSuppressed } from "./suppression.ts";
 
 interface MissingField {
   readonly path: FieldPath;
@@ -81,7 +81,7 @@ export function selectUnsuppressed<T extends MissingField>(
   code: string,
   fields: readonly T[],
 ): readonly T[] {
-  const config = { ignores: snapshot.ignores, text: snapshot.document.text };
+  const config = getRuleConfig(snapshot);
   // Version 0.5.0 reported an undone restart at `kind`, so the user's exception may be there.
   const isIgnoredAtKind = ({ path }: T): boolean =>
     equalPaths(path, restartAnnotationPath) &&
@@ -97,7 +97,7 @@ export function selectUnsuppressed<T extends MissingField>(
     const pathTexts = group.flatMap(({ path }) =>
       path.slice(existingLength).map((_, i) => printPath(path.slice(0, existingLength + i + 1))),
     );
-    const isIgnored = config.ignores.some((ignore) => ignore.code === code && pathTexts.includes(ignore.field ?? ""));
+    const isIgnored = pathTexts.some((pathText) => hasIgnoreEntry(config, code, pathText));
     return isIgnored ||
       isIgnoredAtItem(snapshot, code, group[0].path) ||
       isFindingSuppressed(config, code, printPath(group[0].path), range)

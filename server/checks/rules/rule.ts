@@ -85,6 +85,8 @@ interface FindingBase
    * "Application shop will stay OutOfSync".
    */
   readonly consequence?: string;
+  /** Set if the finding is about what follows from the field's value, and so stands beside the field's own finding. */
+  readonly standsAlone?: true;
   /**
    * Selects the occurrence if the path appears several times in the document. Defaults to the occurrence that kubectl
    * sends.

@@ -74,7 +74,7 @@ function isSecondary({ rule, finding }: RuleReport): boolean {
 
 function identifyField(snapshot: Snapshot, { rule, finding }: RuleReport): string {
   // Findings about the whole object are keyed by rule, so they do not displace each other.
-  if (equalPaths(finding.path, fieldPath("kind"))) return `${rule.code} ${finding.ordinal ?? 0}`;
+  if (finding.standsAlone || equalPaths(finding.path, fieldPath("kind"))) return `${rule.code} ${finding.ordinal ?? 0}`;
   return `${findDiagnosticRange(snapshot, finding).ordinal} ${printPath(finding.path)}`;
 }
 

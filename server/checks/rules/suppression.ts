@@ -1,25 +1,71 @@
 /** Tells whether the user ignores a finding, in `.field-ownership.yaml` or by a comment. */
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import {
+  acceptLosses,
+  findAcceptingIgnore,
+  type LossAcceptor,
+  namesObject,
+  reportsLoss,
+} from "../../../shared/ownership/model/acceptedLoss.ts";
+import type { Finding, FindingStatement, ObjectName } from "../../../shared/ownership/model/finding.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 
-/** The user's suppressions, with the text that may contain ignore comments. */
-export interface Suppressions extends Pick<Snapshot, "ignores"> {
+/** The user's severities and suppressions, with the text that may contain ignore comments. */
+export interface RuleConfig extends Pick<Snapshot, "levels" | "ignores"> {
   readonly text: string;
+  /** The object that the findings are about. Absent for a whole unit. */
+  readonly object?: ObjectName | undefined;
+}
+
+export function getRuleConfig({ levels, ignores, document, object, live }: Snapshot): RuleConfig {
+  // A manifest may leave its namespace to the deployer.
+  return { levels, ignores, text: document.text, object: readObjectKey(getUpToDateLiveObject(live) ?? object.value) };
+}
+
+/**
+ * Gives a finding the user's severity. Undefined if it is suppressed. A loss of data stays in any case, as a hint if it
+ * is accepted. `hasItemComment` says that an ignore comment stands at the list item that lacks the finding's field.
+ */
+export function applyRuleConfig<F extends FindingStatement & Pick<Finding, "code" | "severity" | "path" | "range">>(
+  config: RuleConfig,
+  finding: F,
+  hasItemComment = false,
+): F | undefined {
+  const { code, path, range, lostObjects } = finding;
+  const level = config.levels[code] ?? finding.severity;
+  const hasComment = hasItemComment || hasIgnoreComment(config.text, code, range);
+  const rated = level === "off" ? finding : { ...finding, severity: level };
+  if (!reportsLoss(finding)) {
+    const objects = lostObjects?.length ? lostObjects : [config.object];
+    const isNamed = objects.every((object) => hasIgnoreEntry({ ...config, object }, code, printPath(path)));
+    return level === "off" || hasComment || isNamed ? undefined : rated;
+  }
+  const findAcceptor = (object: ObjectName | undefined): LossAcceptor | undefined => {
+    if (hasComment) return { kind: "comment" };
+    if (config.levels[code] === "off" || config.levels[code] === "hint") return { kind: "severities" };
+    const namingIgnores = config.ignores.filter((ignore) => namesObject(ignore, object));
+    return findAcceptingIgnore(namingIgnores, finding, printPath(path));
+  };
+  return acceptLosses(rated, config.object, findAcceptor);
 }
 
 /**
  * Whether the user ignores this rule here: in `.field-ownership.yaml`, or by a comment at the end of the line or above
  * it.
  */
-export function isFindingSuppressed(
-  { text, ignores }: Suppressions,
-  code: string,
-  pathText: string,
-  range: Range,
-): boolean {
-  if (ignores.some((ignore) => ignore.code === code && (ignore.field === undefined || ignore.field === pathText)))
-    return true;
-  return hasIgnoreComment(text, code, range);
+export function isFindingSuppressed(config: RuleConfig, code: string, pathText: string, range: Range): boolean {
+  return hasIgnoreEntry(config, code, pathText) || hasIgnoreComment(config.text, code, range);
+}
+
+export function hasIgnoreEntry({ ignores, object }: RuleConfig, code: string, pathText: string): boolean {
+  return ignores.some(
+    (ignore) =>
+      ignore.code === code &&
+      (ignore.field ?? pathText) === pathText &&
+      (ignore.object === undefined || namesObject(ignore, object)),
+  );
 }
 
 export function hasIgnoreComment(text: string, code: string, range: Range): boolean {

@@ -27,7 +27,7 @@ export const diffCommand: CliCommand<ReportOptions> = {
   read(parsedFlags) {
     const options = readReportOptions(parsedFlags);
     // A deletion is a difference, which already has an exit code other than 0.
-    return { ...options, failOn: options.failOn ?? "error" };
+    return options.failOn === undefined ? { ...options, failOn: "error", isFailOnImplied: true } : options;
   },
   run: runDiff,
 };

@@ -80,6 +80,8 @@ export interface CheckOptions extends ClusterFlags, MaskingOptions {
    * `dataLoss`.
    */
   readonly failOn?: Severity | "data-loss" | "never" | undefined;
+  /** Set if `failOn` is the command's default, and not the user's choice. */
+  readonly isFailOnImplied?: true;
   readonly output: "plan" | "text" | "json" | "markdown" | "github" | "gitlab" | "sarif";
   readonly color: "auto" | "always" | "never";
 }

@@ -334,6 +334,7 @@ async function planWithSavedLiveFiles(
     fileCount,
     hasOnlyAffectedUnits: options.changedSince !== undefined,
     failsOnLoss: failsOnLoss(options),
+    lossPassedBy: failsOnLoss(options) || options.isFailOnImplied ? undefined : options.failOn,
     isComplete: inputProblems.length + savedFileErrors.length === 0,
     ...(base && { preexisting: [...plansOfOldFindings, ...unaffectedPlans.filter(hasProblems)], changedFiles }),
     ...caveat,

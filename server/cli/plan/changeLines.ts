@@ -1,5 +1,6 @@
 /** Prints what the plans do to their objects, gravest first: rows, findings without a row, and whole objects. */
 
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import {
   describeUnit,
@@ -11,6 +12,7 @@ import {
   listCountedObjects,
   listFindings,
   listRows,
+  maxNamedDeletions,
 } from "../../applyPlan/plan/public.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import {
@@ -24,6 +26,7 @@ import {
   ranks,
 } from "../../checks/printers/public.ts";
 import { removesObject, staysAsLive } from "../../checks/rules/public.ts";
+import { printEntry } from "../reports/dataLoss.ts";
 import { groupFindingsByCause } from "../reports/findingGroups.ts";
 import {
   type FindingLayout,
@@ -79,7 +82,7 @@ export function formatChanges(plans: readonly Plan[], part: PlanPart, options: F
   const blocks: readonly Block[] = [
     ...sections.map((section) => ({ rank: section.rank, formatLines: () => formatSection(section, layout) })),
     ...listFindingBlocks(plans, subjects, findingsWithRows, layout),
-    ...(part === "beside-diff" ? [] : listActionBlocks(subjects, layout)),
+    ...(part === "beside-diff" ? [] : listActionBlocks(withoutNamedDeletions(subjects, layout), layout)),
   ];
   const lines = [
     ...blocks.toSorted((a, b) => a.rank - b.rank).flatMap((block) => block.formatLines()),
@@ -111,6 +114,7 @@ function toChangedObject(
         isSaidByRows(finding, rows) || finding.detail,
         finding.warnings,
         finding.isDisputed || finding.command?.line,
+        finding.acceptingEntries?.map(printEntry),
       ].join(),
     };
     return rows.map((row, index) => ({
@@ -183,6 +187,24 @@ const actionLines = [
   { action: "create", sign: "+", rank: ranks.plain, text: "to create" },
   { action: "update", sign: "~", rank: ranks.plain, text: "to update" },
 ] as const;
+
+/** Leaves out the deleted objects that a finding of their plan names. */
+function withoutNamedDeletions(subjects: readonly Subject[], { isVerbose }: FindingLayout): readonly Subject[] {
+  const getNames = memoize((plan: Plan) => {
+    const findings = listFindings([plan]).filter(
+      ({ code, severity }) => code === removesObject.code && severity !== "hint",
+    );
+    const objects = findings.flatMap(({ lostObjects = [] }) =>
+      lostObjects.length > maxNamedDeletions ? [] : lostObjects,
+    );
+    // A chart may leave the namespace to its release.
+    return new Set(objects.flatMap((object) => [object, { ...object, namespace: undefined }]).map(formatObjectKey));
+  });
+  return subjects.filter(
+    ({ plan, planned }) =>
+      isVerbose || planned.action !== "delete" || !getNames(plan).has(formatObjectKey(planned.object)),
+  );
+}
 
 /** Names the objects that come or go as a whole, and those whose update changes no field that is known. */
 function listActionBlocks(subjects: readonly Subject[], layout: FindingLayout): readonly Block[] {

@@ -12,7 +12,7 @@ import { ranks } from "../../checks/printers/public.ts";
 import type { PlanRow } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";
-import { adviseOnAcceptingLoss } from "../reports/dataLoss.ts";
+import { adviseOnAcceptingLosses } from "../reports/dataLoss.ts";
 import type { FindingGroup } from "../reports/findingGroups.ts";
 import { formatCodeFrame } from "../terminal/codeFrame.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
@@ -86,6 +86,7 @@ export function formatRowNotes(
   return [
     ...(isSaid ? [] : formatProse(noteIndentation, describeBesideRows(finding) + formatCode(finding, layout), layout)),
     ...formatAdvice(occurrence, noteIndentation, layout, isSaid),
+    ...formatAcceptance([occurrence], noteIndentation, layout),
     ...formatHiddenChoice(finding, layout),
   ];
 }
@@ -111,7 +112,17 @@ export function formatFinding(group: FindingGroup, subject: string, layout: Find
     ...(hasExcerpt ? formatExcerpt(occurrence, layout).map((line) => indentation + line) : []),
     ...(others === "" ? [] : formatProse(indentation, `Also at ${others}`, layout)),
     ...formatAdvice(occurrence, indentation, layout),
+    ...formatAcceptance(group, indentation, layout),
   ];
+}
+
+/** An entry stays on one line, so that it can be copied. */
+function formatAcceptance(group: FindingGroup, indentation: string, layout: FindingLayout): readonly string[] {
+  const findings = group.map(({ finding }) => finding);
+  return adviseOnAcceptingLosses(findings, layout).flatMap(({ sentence, lines }) => [
+    ...formatProse(indentation, sentence, layout),
+    ...lines.map((line) => sanitizeLine(`${indentation}  ${line}`)),
+  ]);
 }
 
 function formatCode({ code }: PlanFinding, { isVerbose }: Layout): string {
@@ -142,10 +153,9 @@ function formatAdvice(
     layout.printedTexts?.add(text);
     return text;
   };
-  const acceptance = omitRepeated(adviseOnAcceptingLoss(finding, layout));
   if ((isSaid || (finding.isDisputed && finding.isFromResolutions)) && !layout.isVerbose && !layout.printsFullCommands)
     return [
-      ...format([...warnings.filter((text) => text !== applyWarning), acceptance]),
+      ...format(warnings.filter((text) => text !== applyWarning)),
       // The retirement of a former deployer settles all its fields at once.
       ...format([command?.previewLine && omitRepeated(describeCommandOrPreview(command))]),
     ];
@@ -160,6 +170,6 @@ function formatAdvice(
     ...format(omittedCount === 0 ? [] : [`Add --verbose for ${omittedCount} more`]),
     ...format([...notes, omitRepeated(advice)]),
     ...(command === undefined ? [] : formatCommand(command, indentation, layout)),
-    ...format([acceptance, layout.isVerbose ? dispute && describeAuthor(dispute) : undefined]),
+    ...format([layout.isVerbose ? dispute && describeAuthor(dispute) : undefined]),
   ];
 }

@@ -18,7 +18,7 @@ import type { Plan } from "../../applyPlan/types/public.ts";
 import { getToolProfile } from "../../desiredState/deployers/public.ts";
 import type { PlanRun } from "../model.ts";
 import { printAdoptionSteps } from "../reports/adoptedReleases.ts";
-import { describeLossOfRun } from "../reports/dataLoss.ts";
+import { describeAcceptedLossesOfRun, describeLossOfRun } from "../reports/dataLoss.ts";
 import { describeResolveStep } from "../resolve/resolveStep.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { formatProse, type Layout, paint, toPrintable } from "./layout.ts";
@@ -31,6 +31,7 @@ export function formatVerdict(run: PlanRun, resolveCommand: string | undefined, 
     ...formatProse("", text, layout, "bold"),
     ...formatStep(run, resolveCommand),
     ...describeLossOfRun(run).map((line) => paint("red", toPrintable(line, layout), layout)),
+    ...describeAcceptedLossesOfRun(run).map((line) => toPrintable(line, layout)),
   ];
 }
 

@@ -8,6 +8,7 @@ import { composeMessageWithCommand, type Severity } from "../../../shared/owners
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import {
+  describeAcceptedLosses,
   describeOtherClusters,
   describeOutOfScope,
   foldProblems,
@@ -20,7 +21,7 @@ import type { NotCheckedReason, SourceLocation } from "../../desiredState/deploy
 import { getDisplayName, toSlashes } from "../../io/files/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
-import { adviseOnAcceptingLoss } from "./dataLoss.ts";
+import { describeAcceptingLosses } from "./dataLoss.ts";
 import { describeWrongCluster } from "./wrongCluster.ts";
 
 export interface CiAnnotation {
@@ -62,7 +63,10 @@ export const dryRunCode = "dry-run";
  */
 export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonly CiAnnotation[] {
   const plans = foldProblems(run.plans, "annotations");
-  const runDrafts = listRunDrafts(plans).filter(({ code }) => countsOutOfScope || code !== "out-of-scope");
+  const runDrafts = [
+    ...listRunDrafts(plans).filter(({ code }) => countsOutOfScope || code !== "out-of-scope"),
+    ...listAcceptedLossDrafts(run),
+  ];
   const countByIdentity = new Map<string, number>();
 
   function locate({ texts }: Plan, { file, range, message }: SourceLocation & { readonly message: string }) {
@@ -94,7 +98,7 @@ export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonl
   }
 
   const annotations = plans.flatMap((plan) =>
-    [...listAnnotationDrafts(plan, run), ...runDrafts.filter((draft) => draft.plan === plan)].map((draft) =>
+    [...listAnnotationDrafts(plan, run), ...runDrafts.filter((draft) => draft.plan.unit === plan.unit)].map((draft) =>
       toAnnotation(plan, draft),
     ),
   );
@@ -134,6 +138,22 @@ function listRunDrafts(plans: readonly Plan[]): readonly (AnnotationDraft & { re
       subject: scoped ? "" : "cluster",
     };
   });
+}
+
+function listAcceptedLossDrafts({
+  plans,
+  getFileName,
+}: PlanRun): readonly (AnnotationDraft & { readonly plan: Plan })[] {
+  return describeAcceptedLosses(plans, getFileName).map(({ plan, finding: { code, file, range }, text }) => ({
+    plan,
+    code,
+    severity: "information",
+    message: text,
+    subject: "accepted",
+    isDeletion: true,
+    file,
+    range,
+  }));
 }
 
 export function toOneBased({ line, column }: Position): Position {
@@ -187,7 +207,7 @@ function listObjectDrafts(planned: PlannedObject, run: PlanRun): readonly Annota
 function draftFinding(finding: PlanFinding, subject: string, run: PlanRun): readonly AnnotationDraft[] {
   const { severity } = finding;
   if (severity === "hint") return [];
-  const message = [composeMessageWithCommand(finding), adviseOnAcceptingLoss(finding, run)].filter(Boolean).join(". ");
+  const message = [composeMessageWithCommand(finding), ...describeAcceptingLosses([finding], run)].join(". ");
   return [{ ...finding, severity, message, subject }];
 }
 

@@ -7,6 +7,7 @@ import type { ManagedFieldsEntry, PredictionCertainty } from "../../../shared/ap
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
+import { isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import { composeAdviceWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
@@ -16,10 +17,11 @@ import type { Hidden } from "../../applyPlan/masking/public.ts";
 import {
   type ActionCounts,
   countActions,
+  getSubject,
   getVerdict,
   isDeferred,
   isUncertain,
-  listFindings,
+  listOccurrences,
   listRows,
   listSentObjects,
   listSkippedInputs,
@@ -41,12 +43,16 @@ import { countRunTotals, type PlanRun, type RunCounts } from "../model.ts";
 import { type JsonHunk, toJsonHunk } from "../resolve/hunkJson.ts";
 import { type ListedResolution, listJsonResolutions } from "../resolve/repeatedParts.ts";
 import { toOneBased } from "./annotations.ts";
+import { printEntry } from "./dataLoss.ts";
+import { type JsonAcceptedLoss, listJsonAcceptedLosses } from "./jsonAcceptedLosses.ts";
 import { type JsonRow, toJsonRow } from "./jsonRows.ts";
 import { createFirstCopyFinder } from "./repeatedCommands.ts";
 
 /** The JSON output of `check`. */
 export interface JsonReport {
   readonly findings: readonly JsonFinding[];
+  /** The losses of data that do not fail the check. Absent if there are none. */
+  readonly acceptedLosses?: readonly JsonAcceptedLoss[];
   readonly objects: readonly JsonObjectReport[];
   /** Documents that are not checked, and why. */
   readonly leftOut: readonly JsonLeftOut[];
@@ -127,6 +133,8 @@ export interface JsonFinding {
   /** In place of a `command` with a patch that an earlier finding has too: the index of that finding. */
   readonly sameCommandAs?: number;
   readonly dataLoss: boolean;
+  /** For each object whose data is lost, the line below `paths:` in `file` that accepts that. */
+  readonly accept?: readonly { readonly file: string; readonly entry: string }[];
   /** The sentences of `message` that warn of harm. */
   readonly warnings?: readonly string[];
   /** The id of the unit. */
@@ -136,7 +144,7 @@ export interface JsonFinding {
   readonly path: string;
   /** All fields of a finding that covers several. */
   readonly fields?: readonly string[];
-  /** Absent for a finding about the whole unit. */
+  /** Absent for a finding about the whole unit. For a deletion, the object that goes. */
   readonly object: ObjectKey | undefined;
   readonly managers: readonly JsonManager[];
   readonly certainty: PredictionCertainty;
@@ -175,8 +183,10 @@ export interface JsonObjectReport {
 /** Builds the report: all findings, including hints, and how each object was compared. */
 export function buildJsonReport(run: PlanRun): JsonReport {
   const { plans, getFileName } = run;
+  const acceptedLosses = listJsonAcceptedLosses(run);
   return {
     findings: listJsonFindings(run, plans, ["findings"]),
+    ...(acceptedLosses.length > 0 && { acceptedLosses }),
     objects: listSentObjects(plans).map((object) => toJsonObject(getFileName(object.file), object)),
     leftOut: plans.flatMap((plan) => listJsonLeftOut(run, plan)),
     units: plans.map((plan) => toJsonUnit(run, plan)),
@@ -191,7 +201,7 @@ export function buildJsonReport(run: PlanRun): JsonReport {
 
 /** `place` is the JSON path of the list in the report. */
 function listJsonFindings(run: PlanRun, plans: readonly Plan[], place: KeyPath): readonly JsonFinding[] {
-  const findings = plans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding })));
+  const findings = listOccurrences(plans).filter(({ finding }) => !isAcceptedLoss(finding));
   const fields = findings.flatMap(({ finding: { object, path, dispute } }, index) =>
     object && dispute ? { index, finding: { object, path }, dispute, place: [...place, index] } : [],
   );
@@ -311,6 +321,9 @@ function toJsonFinding(
     command: sameCommandAs === undefined ? finding.command?.line : undefined,
     ...(sameCommandAs !== undefined && { sameCommandAs }),
     dataLoss: finding.dataLoss === true,
+    ...(finding.acceptingEntries && {
+      accept: finding.acceptingEntries.map((entry) => ({ file: getFileName(entry.file), entry: printEntry(entry) })),
+    }),
     unit: plan.unit.id,
     file: getFileName(finding.file),
     range: {
@@ -319,7 +332,7 @@ function toJsonFinding(
     },
     path: printPath(finding.path),
     ...(finding.fields && { fields: finding.fields.map((path) => printPath(path)) }),
-    object: finding.object && toJsonKey(finding.object),
+    object: finding.object && toJsonKey({ ...finding.object, ...getSubject(finding) }),
     managers: finding.managers.map(toJsonManager),
     certainty: finding.certainty,
   };

@@ -37,7 +37,7 @@ import type { CheckOptions } from "../flags/arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { type CiAnnotation, dryRunCode, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";
 import { listChangedFileSections, withoutUnappliedNotes } from "./changedFiles.ts";
-import { adviseOnAcceptingLoss, describeLossOfRun } from "./dataLoss.ts";
+import { adviseOnAcceptingLosses, describeAcceptedLossesOfRun, describeLossOfRun } from "./dataLoss.ts";
 import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
 import { listChangeItems, listImageItems } from "./markdownChanges.ts";
 import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
@@ -65,6 +65,8 @@ interface CommentItem {
   readonly topic: Topic;
   readonly text: string;
   readonly help?: string | undefined;
+  /** How to accept a loss of data. Each line is shown as code of its own, so that an entry can be copied. */
+  readonly acceptance?: readonly string[];
   /** How many findings or gaps the item covers. */
   readonly count: number;
 }
@@ -75,7 +77,7 @@ export function printMarkdown(
   options: Pick<CheckOptions, "changedSince">,
 ): string {
   const items = listItems(withoutUnappliedNotes({ ...run, plans: withoutOldGaps(run.plans) }));
-  const preexistingItems = listItems({ ...run, plans: run.preexisting ?? [] }).filter(
+  const preexistingItems = listItems({ ...run, plans: run.preexisting ?? [], failsOnLoss: false }).filter(
     ({ topic }) => topic !== "notes" && topic !== "notChecked",
   );
   const listTexts = (topic: Topic): readonly string[] => printItems(items.filter((item) => item.topic === topic));
@@ -122,7 +124,7 @@ export function printMarkdown(
     ...verdicts,
     ...sections,
     ...describeOldGaps(run),
-    ...describeLossOfRun(run).map(toCodeSpan),
+    ...[...describeLossOfRun(run), ...describeAcceptedLossesOfRun(run)].map(toCodeSpan),
   ];
   if (isEmpty) paragraphs.push(emptyPlanMarker);
   return `${paragraphs.join("\n\n")}\n`;
@@ -149,9 +151,11 @@ function describeUnfetched(plans: readonly Plan[]): readonly string[] {
 
 /** Items in a row that have the same advice show it once. */
 function printItems(items: readonly CommentItem[]): readonly string[] {
-  return items.map(({ text, help }, index) =>
-    help === undefined ? text : `${text}<br>Help: ${help === items[index - 1]?.help ? "as above" : toCodeSpan(help)}`,
-  );
+  return items.map(({ text, help, acceptance = [] }, index) => {
+    const helpLines =
+      help === undefined ? [] : [`Help: ${help === items[index - 1]?.help ? "as above" : toCodeSpan(help)}`];
+    return [text, ...helpLines, ...acceptance.map(toCodeSpan)].join("<br>");
+  });
 }
 
 function sumCounts(items: readonly CommentItem[]): number {
@@ -244,8 +248,15 @@ function toFindingItem(run: PlanRun, group: FindingGroup): CommentItem {
   const note = finding.related.find(({ file, range }) => file === finding.file && range.start === finding.range.start);
   const location = `${toRepositoryPath(finding.file, repositoryRoots)}:${line}${note ? ` (${note.message})` : ""}`;
   const text = `- ${toCodeSpan(composeFindingHeadline(finding))}<br>${describePlaces(subjects, location)}`;
-  const help = [composeAdviceWithCommand(finding), adviseOnAcceptingLoss(finding, run)].filter(Boolean).join(". ");
-  return { topic: chooseTopic(group[0]), text, help: help || undefined, count: group.length };
+  const findings = group.map((occurrence) => occurrence.finding);
+  const acceptance = adviseOnAcceptingLosses(findings, run).flatMap(({ sentence, lines }) => [sentence, ...lines]);
+  return {
+    topic: chooseTopic(group[0]),
+    text,
+    help: composeAdviceWithCommand(finding),
+    acceptance,
+    count: group.length,
+  };
 }
 
 function describeSubject({ plan, finding }: FindingOccurrence, firstPlan: Plan): string {

@@ -14,7 +14,7 @@ import { listAnnotations } from "./annotations.ts";
 import { listCaveatAnnotations } from "./baseNotes.ts";
 import { listChangedFileAnnotations } from "./changedFiles.ts";
 import { printGithubAnnotations, printGitlabCodeQuality, printSarif } from "./ciFormats.ts";
-import { describeLossOfRun } from "./dataLoss.ts";
+import { describeAcceptedLossesOfRun, describeLossOfRun } from "./dataLoss.ts";
 import { buildJsonReport } from "./jsonReport.ts";
 import { printMarkdown } from "./markdown.ts";
 import type { ReportedObjectDiff } from "./objectDiffs.ts";
@@ -73,7 +73,9 @@ export function logPlan(run: PlanRun, options: ReportOptions, environment: CliEn
   const layout = chooseReportLayout(run, options, { ...environment, isStdoutTerminal: false, columns: undefined });
   if (output === "github") environment.stderr(printChanges(run, "whole", layout));
   if (output === "gitlab" || output === "sarif") environment.stderr(printPlan(run, "whole", resolveCommand, layout));
-  if (output === "json") for (const line of describeLossOfRun(run)) printLine(environment.stderr, line);
+  if (output === "json")
+    for (const line of [...describeLossOfRun(run), ...describeAcceptedLossesOfRun(run)])
+      printLine(environment.stderr, line);
 }
 
 function chooseReportLayout(

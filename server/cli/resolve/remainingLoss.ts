@@ -1,9 +1,9 @@
 /** Finds the data that the apply still loses after the choices of `resolve`, and ends its report with that. */
 
-import { type DataLoss, describeDataLoss, findDataLoss, listFindings, losesData } from "../../applyPlan/plan/public.ts";
+import { type DataLoss, findDataLoss, listFindings, losesData } from "../../applyPlan/plan/public.ts";
 import type { PlanFinding } from "../../applyPlan/types/public.ts";
 import type { PlanRun } from "../model.ts";
-import { adviseOnAcceptingLoss } from "../reports/dataLoss.ts";
+import { adviseOnAcceptingLosses, describeAcceptedLossesOfRun, describeLossOfRun } from "../reports/dataLoss.ts";
 
 export function findRemainingLoss({ plans }: PlanRun): DataLoss | undefined {
   return findDataLoss(plans, listFindings(plans).filter(isLossRemaining));
@@ -11,10 +11,12 @@ export function findRemainingLoss({ plans }: PlanRun): DataLoss | undefined {
 
 export function describeRemainingLoss(run: PlanRun): readonly string[] {
   const loss = findRemainingLoss(run);
-  if (loss === undefined) return [];
-  const findings = listFindings(run.plans).filter(isLossRemaining);
-  const advice = new Set(findings.flatMap((finding) => adviseOnAcceptingLoss(finding, run) ?? []));
-  return [...advice, `${describeDataLoss(loss)}.`];
+  const advice = adviseOnAcceptingLosses(listFindings(run.plans).filter(isLossRemaining), run);
+  return [
+    ...advice.flatMap(({ sentence, lines }) => [sentence, ...lines]),
+    ...(loss === undefined ? [] : describeLossOfRun(run, loss)),
+    ...describeAcceptedLossesOfRun(run),
+  ];
 }
 
 /** A choice prevents a field's loss if the live value then stays. */

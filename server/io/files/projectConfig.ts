@@ -147,7 +147,14 @@ function listReleases(config: ProjectConfig, repositoryRoots: readonly string[])
     // their own release.
     const appliesToRelease = (index: number): boolean =>
       index === entry.index || (!(index > entry.index && releaseIndexes.has(index)) && matchesAnchor(index));
-    const rules = { ...description, ...mergeConfigEntries(config, appliesToRelease) };
+    // Several releases may share a chart, so an entry that names an object can pick one by its values file.
+    const valuesMatchers = entry.values.map((file) => createEntryMatcher(config, file));
+    const namedIgnores = config.rules.flatMap(({ ignores = [] }, index) =>
+      valuesMatchers.some((matches) => matches(index)) ? ignores.filter(({ object }) => object !== undefined) : [],
+    );
+    const merged = mergeConfigEntries(config, appliesToRelease);
+    const ignores = [...(merged.ignores ?? []), ...namedIgnores];
+    const rules = { ...description, ...merged, ...(ignores.length > 0 && { ignores }) };
     // A later entry for the same release replaces the earlier one.
     const identity = JSON.stringify([entry.anchor, entry.name, rules.namespace, rules.context]);
     releasesByIdentity.delete(identity);

@@ -1,7 +1,8 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
-import { verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
+import { acceptLosses, isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
+import { rewordFinding, verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { addSourceTexts, isUnitFailure, listFindings, losesData } from "../../applyPlan/plan/public.ts";
@@ -101,7 +102,7 @@ export function createCauseLocator(
     for (const { file } of listFindings([run]).filter(hasCause)) await readText(file);
     const lossFixesByFinding = await findLossFixes(run, findCause);
     const causeFiles = new Set<string>();
-    /** Undefined if a comment at the blamed line ignores the finding. */
+    /** Undefined if a comment at the blamed line ignores the finding. A loss of data is then accepted. */
     function locate<F extends PlanFinding>(predicted: F, planned?: PlannedObject): F | undefined {
       const lossFixes = lossFixesByFinding.get(predicted);
       const finding = lossFixes === undefined ? predicted : { ...predicted, lossFixes };
@@ -110,9 +111,11 @@ export function createCauseLocator(
           ? findCause(finding, planned)
           : undefined;
       const blamed = cause ?? finding;
-      if (hasIgnoreComment(texts.get(blamed.file) ?? "", finding.code, blamed.range)) {
+      if (!isAcceptedLoss(finding) && hasIgnoreComment(texts.get(blamed.file) ?? "", finding.code, blamed.range)) {
         causeFiles.add(blamed.file);
-        return undefined;
+        if (!losesData(finding)) return undefined;
+        const accepted = acceptLosses(finding, planned?.object, () => ({ kind: "comment" }));
+        return rewordFinding({ ...accepted, file: blamed.file, range: blamed.range }, {});
       }
       if (
         cause === undefined ||

@@ -36,6 +36,7 @@ import type { UnitTree } from "../selection/unitTree.ts";
 import { areAllInputsEmpty, createCrashPlan, withEmptyInputGap } from "../selection/unplannedInputs.ts";
 import { type FindClusterView, simulateBase } from "../simulation/simulateBase.ts";
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
+import { acceptNamedLosses } from "./acceptLosses.ts";
 import { createCommitContext } from "./commitContext.ts";
 import { mapUnits, maxUnitsAtOnce } from "./concurrency.ts";
 import { compareWithDeployedRevision } from "./deployedRevision.ts";
@@ -217,7 +218,10 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         const environment = nameEnvironment(run.unit);
         const plan = checkSharedCreations({ ...toPlan(await locateCauses(run)), ...(environment && { environment }) });
         if (!isReported(plan.unit.id) || (onlyUnitId ?? plan.unit.id) !== plan.unit.id) return;
-        const finished = (await baseComparison?.completePlan(plan, hasStates)) ?? plan;
+        const finished = await acceptNamedLosses(
+          (await baseComparison?.completePlan(plan, hasStates)) ?? plan,
+          planner,
+        );
         yield hasOnlyEmptyInputs ? withEmptyInputGap(finished) : finished;
       }
       /**

@@ -5,6 +5,7 @@
 
 import type { Value } from "../../fieldpath/value.ts";
 import type { DataKindSettings } from "../../manifest/pathRules.ts";
+import type { LiveSource } from "./snapshot.ts";
 
 export type CommandEffect = LiveObjectEffect | UnitEffect;
 
@@ -24,7 +25,15 @@ export type UnitEffect =
    * Annotates an object that the files no longer have, to protect it from pruning. `isKeptByNextRun` says whether the
    * deployer's next run keeps the annotated object.
    */
-  | { readonly kind: "keepRemovedObject"; readonly isKeptByNextRun: boolean }
+  | {
+      readonly kind: "keepRemovedObject";
+      readonly isKeptByNextRun: boolean;
+      /** The command's parts, from which one command for several objects is built. */
+      readonly parts: Readonly<Record<"resource" | "annotation", string>> & {
+        readonly source: LiveSource;
+        readonly namespace: string | undefined;
+      };
+    }
   /** A forced server-side apply of these CRDs. */
   | { readonly kind: "applyCrds"; readonly crds: readonly AppliedCrd[] }
   | {

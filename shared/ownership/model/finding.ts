@@ -2,6 +2,7 @@ import type { ManagedFieldsEntry, PredictionCertainty } from "../../apply/model.
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import type { FieldOffers } from "../../intents.ts";
 import type { ObjectKey, Range } from "../../manifest/model.ts";
+import type { AcceptedLoss } from "./acceptedLoss.ts";
 import type { CommandEffect } from "./commandEffect.ts";
 
 export type Severity = "error" | "warning" | "information" | "hint";
@@ -123,6 +124,8 @@ export interface FindingStatement {
    * object, and a reinstall on its HelmRelease. A finding about data loss lists only the objects that hold data.
    */
   readonly lostObjects?: readonly ObjectName[] | undefined;
+  /** The losses that the user has accepted. While others remain, these are not among `lostObjects`. */
+  readonly acceptedLosses?: readonly AcceptedLoss[] | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
   readonly forceDamage?: string | undefined;
   /** Set if forcing this conflict takes nothing from anybody. The apply's other conflicts may still rule force out. */

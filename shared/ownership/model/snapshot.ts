@@ -219,11 +219,13 @@ export type SeverityByRuleCode = Readonly<Record<string, SeverityOrOff>>;
 
 export type SeverityOrOff = Severity | "off";
 
-/** Suppresses a rule for one field or for all fields. */
+/** Suppresses a rule for one field or for all fields, of one object or of all objects. */
 export interface RuleSuppression {
   readonly code: string;
   /** The field path in kubectl's notation. */
   readonly field: string | undefined;
+  /** The object's name as the entry has it, and the entry's place. Only such an entry accepts a loss of data. */
+  readonly object?: { readonly name: string; readonly file: string; readonly line: number } | undefined;
 }
 
 /** The schema and API properties of the object's kind. */

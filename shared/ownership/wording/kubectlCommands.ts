@@ -13,6 +13,7 @@ import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../manifest/setValue.ts";
+import { groupBy } from "../../util/collections.ts";
 import { getShellSyntax } from "../../util/shellQuoting.ts";
 import type { CommandEffect } from "../model/commandEffect.ts";
 import type { AdvisedCommand, PatchCommand } from "../model/finding.ts";
@@ -219,8 +220,39 @@ export function buildKeepCommand(
   purpose: string,
   isKeptByNextRun: boolean,
 ): AdvisedCommand | undefined {
-  const line = composeKubectlCommand(target, ["annotate", "--overwrite", formatResourceArgument(target), annotation]);
-  return toAdvisedCommand(target.source, purpose, line, { kind: "keepRemovedObject", isKeptByNextRun });
+  const { source, namespace } = target;
+  const parts = { source, namespace, resource: formatResourceArgument(target), annotation };
+  return toAdvisedCommand(source, purpose, composeKeepLine([parts]), {
+    kind: "keepRemovedObject",
+    isKeptByNextRun,
+    parts,
+  });
+}
+
+/** Joins commands of `buildKeepCommand` for one cluster into one. */
+export function joinKeepCommands(commands: readonly AdvisedCommand[]): AdvisedCommand | undefined {
+  const [first] = commands;
+  if (first === undefined || commands.length === 1) return first;
+  const line = composeKeepLine(
+    commands.flatMap(({ effect }) => (effect.kind === "keepRemovedObject" ? effect.parts : [])),
+  );
+  return line === undefined ? undefined : { ...first, line, purpose: `annotate the ${commands.length} live objects` };
+}
+
+/** kubectl takes one namespace, so objects in several need a call for each. */
+function composeKeepLine(
+  objects: readonly Extract<CommandEffect, { kind: "keepRemovedObject" }>["parts"][],
+): string | undefined {
+  const calls = [...groupBy(objects, ({ namespace, annotation }) => `${namespace} ${annotation}`).values()].map(
+    (group) =>
+      composeKubectlCommand(group[0], [
+        "annotate",
+        "--overwrite",
+        ...group.map(({ resource }) => resource),
+        group[0].annotation,
+      ]),
+  );
+  return calls.includes(undefined) ? undefined : calls.join("; ");
 }
 
 /**

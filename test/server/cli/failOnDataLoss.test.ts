@@ -53,7 +53,7 @@ test("a command is in help and in the JSON advice, and not in the message", asyn
 describe("a loss of data", () => {
   const inputs = "-f manifest.yaml --live live.yaml --force-conflicts";
   const run = (line: string) => cli(line.replace("INPUTS", inputs), { cwd: scaleDown("Delete") });
-  const lastLineOfLoss = /Data loss: StatefulSet \S*till\.( `)?\n$/;
+  const lastLineOfLoss = /Data loss: PVC default\/files-till-2\.( `)?\n$/;
 
   test.each([
     ["plan", "stdout"],
@@ -67,16 +67,19 @@ describe("a loss of data", () => {
     expect([answer.code, answer[stream]]).toEqual([1, expect.stringMatching(lastLineOfLoss)]);
   });
 
-  test.each(["plan", "markdown", "github", "gitlab", "sarif"])("can be accepted as -o %s says", async (format) => {
-    const advice = "If the loss is meant, pass --fail-on error";
-    expect((await run(`check INPUTS -o ${format}`)).stdout).toContain(advice);
-    const accepted = await run(`check INPUTS -o ${format} --fail-on error`);
-    expect(accepted).toMatchObject({ code: 0, stdout: expect.not.stringContaining(advice) });
-  });
+  test.each(["plan", "markdown", "github", "gitlab", "sarif"])(
+    "has its entry in -o %s while it fails",
+    async (format) => {
+      const advice = "object: PersistentVolumeClaim default/files-till-2";
+      expect((await run(`check INPUTS -o ${format}`)).stdout).toContain(advice);
+      const accepted = await run(`check INPUTS -o ${format} --fail-on error`);
+      expect(accepted).toMatchObject({ code: 0, stdout: expect.not.stringContaining(advice) });
+    },
+  );
 
-  test("passes once its rule is ignored", async () => {
+  test("passes once its claim is named", async () => {
     const cwd = scaleDown("Delete");
-    const config = 'paths: [{path: "**", ignores: [{code: loses-claims, reason: the third till has closed}]}]';
+    const config = 'paths: [{path: "**", ignores: [{code: loses-claims, object: PVC files-till-2, reason: closed}]}]';
     writeFileSync(path.join(cwd, ".field-ownership.yaml"), config);
     expect((await cli(`check ${inputs}`, { cwd })).code).toBe(0);
   });

@@ -3,9 +3,8 @@
  * apply, so one such conflict rules it out for the whole apply.
  */
 
-import { equalPaths, type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
-import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import { replicasPath } from "../../../../shared/ownership/model/defaults.ts";
 import type { Advice, Finding } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -14,10 +13,12 @@ import {
   findInjectedPlaceholders,
   isFilledByClusterIfOmitted,
 } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
-import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
+import { type FieldConflict, predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
+import { getDataEvidence } from "./dataLoss.ts";
 import { isEmptySecretValue, listFilledSecretKeys, wasWrittenByPerson } from "./secrets.ts";
+import { findStorageLoss } from "./storageFields.ts";
 
 /** Whether the cluster filled in the live value, and the file has a placeholder or an outdated copy. */
 export function isInjectedValue(snapshot: Snapshot, { path, managers }: FieldConflict): boolean {
@@ -32,17 +33,17 @@ export function isInjectedValue(snapshot: Snapshot, { path, managers }: FieldCon
  * Describes the damage of forcing this conflict, to follow "force would"; undefined if force only replaces a setting.
  */
 export function describeForceDamage(snapshot: Snapshot, conflict: FieldConflict): string | undefined {
-  const { path, live, sent } = conflict;
+  const { path, sent } = conflict;
   if (isInjectedValue(snapshot, conflict)) return `overwrite the injected ${formatShortFieldPath(path.slice(-1))}`;
   const filledKeys = listFilledSecretKeys(getUpToDateLiveObject(snapshot.live));
   const filled = filledKeys.find(({ key }) => equalPaths(path, fieldPath("data", key)));
   if (filled !== undefined && (isEmptySecretValue(sent) || !wasWrittenByPerson(snapshot, filled.owners)))
     return `overwrite ${filled.key}, which may have no other copy`;
-  const cutsReplicas =
-    equalPaths(path, replicasPath) && typeof live === "number" && typeof sent === "number" && sent < live;
-  return cutsReplicas && deletesClaims(snapshot.object.value, "whenScaled")
-    ? "cut replicas and delete PVCs"
-    : undefined;
+  const forcedObject = predictObjectAfterApply(snapshot);
+  const loss =
+    forcedObject && findStorageLoss(getUpToDateLiveObject(snapshot.live), forcedObject, getDataEvidence(snapshot));
+  if (!loss || !isAtOrBelow(path, loss.path)) return undefined;
+  return equalPaths(path, replicasPath) ? "cut replicas and delete PVCs" : `delete ${loss.subject}`;
 }
 
 export function findForceDamage(findings: readonly Pick<Finding, "forceDamage">[]): string | undefined {

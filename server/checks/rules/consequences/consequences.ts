@@ -21,8 +21,6 @@ import {
   valueAt,
   withEntry,
 } from "../../../../shared/fieldpath/value.ts";
-import type { Range } from "../../../../shared/manifest/model.ts";
-import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import { findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
@@ -40,8 +38,8 @@ import { templateGenerationPath } from "../../../../shared/ownership/prediction/
 import { mayKeepLiveValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { formatCount } from "../../../../shared/util/text.ts";
-import { readReplicas } from "../advice/dataLoss.ts";
+import { getDataEvidence } from "../advice/dataLoss.ts";
+import { findStorageLoss } from "../advice/storageFields.ts";
 import { markOtherContainers } from "../threeWayDiff/planRows.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";
@@ -88,7 +86,7 @@ export function listConsequences(
     ),
   ];
   const effects = [
-    ...findDeletedClaims(liveObject, objectAfter),
+    ...findDeletedStorage(snapshot, liveObject, objectAfter),
     ...differences.flatMap((difference) => findWidenedAccess(snapshot, difference)),
     ...findRestart(snapshot, objectAfter, changes),
     ...findAllocatedNodePorts(snapshot, liveObject, objectAfter),
@@ -201,24 +199,9 @@ function findTemplateGenerationChange(snapshot: Snapshot, states: readonly Value
   return [toConsequence(snapshot, difference, describeDifference(difference))];
 }
 
-/**
- * Reports the PersistentVolumeClaims that a StatefulSet with `whenScaled: Delete` loses. Kubernetes deletes the claims
- * of every pod whose ordinal falls outside the StatefulSet's new range.
- */
-function findDeletedClaims(liveObject: Value, objectAfter: Value): readonly Consequence[] {
-  if (!deletesClaims(objectAfter, "whenScaled")) return [];
-  const before = readOrdinalRange(liveObject);
-  const after = readOrdinalRange(objectAfter);
-  const keptCount = Math.max(0, Math.min(before.end, after.end) - Math.max(before.start, after.start));
-  const lostCount = before.end - before.start - keptCount;
-  if (lostCount === 0) return [];
-  const path = fieldPath("spec", before.start === after.start ? "replicas" : "ordinals");
-  return [
-    { category: "data", path, text: `deletes the PVCs of ${formatCount(lostCount, "pod")}`, isDestructive: true },
-  ];
-}
-
-function readOrdinalRange(statefulSet: Value): Range {
-  const start = Number(valueAt(statefulSet, "spec", "ordinals", "start") ?? 0);
-  return { start, end: start + (readReplicas(statefulSet) ?? 0) };
+function findDeletedStorage(snapshot: Snapshot, liveObject: Value, objectAfter: Value): readonly Consequence[] {
+  const loss = findStorageLoss(liveObject, objectAfter, getDataEvidence(snapshot));
+  if (loss === undefined) return [];
+  const text = `${loss.isCertain ? "deletes" : "may delete"} ${loss.subject}`;
+  return [{ category: "data", path: loss.path, text, isDestructive: true }];
 }

@@ -2,6 +2,7 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import { isDataLoss, judgeDeletion } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { findAcceptingIgnore, namesObject } from "../../../../shared/ownership/model/acceptedLoss.ts";
 import type { DataImpact } from "../../../../shared/ownership/model/data.ts";
 import {
   type DeletionDoubt,
@@ -11,8 +12,8 @@ import {
 } from "../../../../shared/ownership/model/deletion.ts";
 import type { AdvisedCommand, Finding, FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import { describeScopeFlag, formatNextStep } from "../../../../shared/ownership/model/nextStep.ts";
-import { decodeLiveObject, type LiveSource } from "../../../../shared/ownership/model/snapshot.ts";
-import { buildKeepCommand } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { decodeLiveObject, type LiveSource, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { buildKeepCommand, joinKeepCommands } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import {
@@ -58,7 +59,8 @@ import { findK3sStorageRow, locateK3sValues } from "./k3sStorage.ts";
  * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to
  * it.
  *
- * A loss of data fails `check`, although it is a warning. If it is meant, pass `--fail-on error`.
+ * A loss of data fails `check`, although it is a warning. If it is meant, [accept it by its
+ * name](../ci.md#accept-a-deletion) with the entry that the finding prints.
  *
  * What to do: usually a deletion is intended. If not, the editor's [quick fixes](../editor.md#see-what-your-branch-will-do)
  * undo the change and protect the data. To keep an object of a chart, annotate the live object with
@@ -76,8 +78,12 @@ export const removesObject: Rule = {
     const storageRow = findK3sStorageRow(snapshot, prediction);
     if (storageRow !== undefined) report({ ...describeDeletions([storageRow]), path: locateK3sValues(object.value) });
     if (replaces.length === 0) return;
-    const rows = replaces.map((replaced) => toDeletionRow(replaced));
-    const finding = describeDeletions(rows, "source" in live ? live.source : undefined);
+    const { rows, acceptedLosses } = setAsideAcceptedRows(
+      snapshot,
+      replaces.map((replaced) => toDeletionRow(replaced)),
+    );
+    const described = describeDeletions(rows, "source" in live ? live.source : undefined);
+    const finding = acceptedLosses.length === 0 ? described : { ...described, acceptedLosses };
     const [abandonedClaims] = rows.flatMap(
       (replaced) => findAbandonedClaims(replaced.live, object.value) ?? findAbandonedVolumes(replaced) ?? [],
     );
@@ -88,6 +94,22 @@ export const removesObject: Rule = {
     report({ ...finding, verdict: "losesData", detail, advice: abandonedClaims.advice, command: undefined });
   },
 };
+
+/** One new object may take the place of several. While one of them loses data unaccepted, the finding names only such. */
+function setAsideAcceptedRows({ ignores }: Snapshot, rows: readonly DeletionRow[]) {
+  const losses = rows.filter((row) => mayBeDeleted(row) && deletionLosesData(row));
+  const acceptedLosses = losses.flatMap(({ key }) => {
+    const by = findAcceptingIgnore(
+      ignores.filter((ignore) => namesObject(ignore, key)),
+      removesObject,
+      ".metadata.name",
+    );
+    return by === undefined ? [] : { object: key, by };
+  });
+  return acceptedLosses.length === losses.length
+    ? { rows, acceptedLosses: [] }
+    : { rows: rows.filter(({ key }) => !acceptedLosses.some(({ object }) => object === key)), acceptedLosses };
+}
 
 function findAbandonedVolumes(replaced: DeletionRow): AbandonedClaims | undefined {
   const impact = getDataImpact(replaced);
@@ -118,16 +140,28 @@ export function describeDeletions(
   const lostObjects = (deletionLosesData(first) ? deletedRows.filter(deletionLosesData) : deletedRows)
     .filter(({ key }) => key.name !== "")
     .map(({ live }) => readObjectKey(live));
-  const hasCommand = source !== undefined && deletedRows.length === 1 && outcome.kind === "deleted";
+  const acceptedLosses = deletedRows
+    .filter((row) => getDataImpact(row).kind === "exempt")
+    .map(({ live }) => ({ object: readObjectKey(live), by: { kind: "dataKinds" } }) as const);
+  const keptRows = deletedRows.filter(isWorthKeeping);
+  const commands =
+    source && outcome.kind === "deleted" ? keptRows.flatMap((row) => planKeepingPrunedObject(row, source) ?? []) : [];
   return {
     path,
     severity: "warning",
     ...(lostObjects.length > 0 && { lostObjects }),
+    ...(acceptedLosses.length > 0 && { acceptedLosses }),
     ...chooseVerdict(first),
     detail: condition === undefined ? deletion : `${deletion}. ${condition}`,
-    advice: outcome.kind === "unknown" ? adviseOnDoubt(outcome) : adviseOnKeepingObject(first),
-    command: hasCommand ? planKeepingPrunedObject(first, source) : undefined,
+    advice: outcome.kind === "unknown" ? adviseOnDoubt(outcome) : keptRows[0] && adviseOnKeepingObject(keptRows[0]),
+    command: joinKeepCommands(commands),
   };
+}
+
+/** An object that certainly has no data needs no rescue, since Git can restore it. */
+function isWorthKeeping(row: DeletionRow): boolean {
+  const impact = getDataImpact(row);
+  return row.cascades === true || impact.kind !== "none" || !impact.isCertain;
 }
 
 function describeKeptObjects(rows: readonly DeletionRow[]): FindingStatement & Pick<Finding, "severity"> {

@@ -1,6 +1,6 @@
 /**
  * Builds the quick fixes for a data-loss finding. The first fix undoes the change that causes the loss, and the second
- * makes an edit that protects the data.
+ * makes an edit that protects the data. The others each accept the loss of one object.
  */
 
 import { basename } from "node:path";
@@ -18,6 +18,7 @@ import type {
   Plan,
   PlanFinding,
 } from "../../../applyPlan/types/public.ts";
+import { projectConfigName } from "../../../io/files/public.ts";
 import { toShownFinding } from "../../store/combinedFindings.ts";
 
 /**
@@ -26,9 +27,11 @@ import { toShownFinding } from "../../store/combinedFindings.ts";
  */
 const maxSteps = 40;
 
+const acceptingFixId = "accept-loss";
+
 /**
  * Lists the fixes for the data loss in a range. `plans` must be current, and not merged by `foldProblems`. All losses
- * at one position count as one problem, so a fix is offered only if it covers them all.
+ * at one position count as one problem, so a fix that saves data is offered only if it covers them all.
  */
 export function listLossFixes(
   plans: readonly Plan[],
@@ -55,9 +58,15 @@ export function listLossFixes(
     losses.filter((loss) => !restated.has(loss)),
     undoSteps,
   );
+  const entries = losses.flatMap(({ acceptingEntries = [] }) => acceptingEntries).slice(0, maxSteps);
+  const acceptingFixes = [...groupBy(entries, ({ rule }) => rule.ignores[0].object)].flatMap(([name, group]) => {
+    const steps = [...groupBy(group, ({ rule }) => JSON.stringify(rule)).values()].map(([{ step }]) => step);
+    return toFix(acceptingFixId, `Accept the loss of ${name} in ${projectConfigName}`, steps);
+  });
   return [
     ...toFix("undo-change", "Undo this change", undoSteps),
     ...(keep ? toFix("keep-data", keep.title, keep.steps) : []),
+    ...acceptingFixes,
   ];
 }
 
@@ -90,7 +99,7 @@ export function listLossSteps(
   { range: { start: offset }, lossFixes }: PlanFinding,
 ): readonly LensStep[] {
   const [fix] = listLossFixes(plans, openFile, { start: offset, end: offset });
-  if (fix === undefined) return [];
+  if (fix === undefined || fix.id === acceptingFixId) return [];
   const line = `line ${createLineIndex(openFile.text).positionAt(offset).line + 1}`;
   const edit = lossFixes?.removed === undefined ? line : `${lossFixes.removed} was removed next to ${line}`;
   const place = describeDeletedFile(lossFixes) ?? edit;

@@ -12,6 +12,7 @@ import { formatCount, formatList, toSanitizedLine } from "../../../../shared/uti
 import {
   actionLabels,
   appendVerdict,
+  describeAcceptedLosses,
   describeDataLoss,
   describeFileChange,
   describeOpenChanges,
@@ -112,6 +113,9 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
   const verdictNode = isOutdated ? checkingNode : verdict;
   const nodes = [
     ...harms,
+    ...describeAcceptedLosses(plans).map(({ plan, finding, text }) =>
+      createNote(text, text, { source: toFileLocation(plan, finding) }),
+    ),
     ...blockedUnits,
     ...(isStatedElsewhere ? [] : [verdictNode]),
     ...units.toSorted((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),

@@ -159,7 +159,9 @@ describe("a change", () => {
           To keep it: undo this, annotate it with "kustomize.toolkit.fluxcd.io/prune:
           disabled", let Flux apply that, then remove it. Flux then no longer updates
           it
-          If the loss is meant, pass --fail-on error
+          If the loss is meant, create .field-ownership.yaml with "paths:", and add
+          this line below that:
+            - {path: app/**, ignores: [{code: removes-object, object: PersistentVolumeClaim shop/data, reason: no longer needed}]}
       ! Apply will delete ConfigMap shop/old: it is no longer part of Kustomization
         app
           app/all.yaml:52
@@ -167,7 +169,6 @@ describe("a change", () => {
           > 52 |   name: new
                |   ^^^^
             53 |   namespace: shop
-      - PersistentVolumeClaim data; ConfigMap old: to delete
       ± Job migrate: to delete and create again
       Deployment web · pods restart
         ~ image     1 → 2

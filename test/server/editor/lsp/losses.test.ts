@@ -107,7 +107,24 @@ describe("a renamed release", () => {
       },
     ]);
     expect(await getProblems()).toEqual([]);
-    expect(fixes.map(({ title }) => title)).toEqual(["Undo this change"]);
+    expect(fixes.map(({ title }) => title)).toEqual([
+      "Undo this change",
+      "Accept the loss of PersistentVolumeClaim queue/queue-spool in .field-ownership.yaml",
+    ]);
+  });
+
+  test("is accepted by one quick fix, and stays in the view", async () => {
+    const repository = createChange(flux, newReleaseName);
+    applyFix(repository, (await openLoss(repository, release)).fixes[1]);
+    const accepted = "Accepted loss: PVC queue/queue-spool (.field-ownership.yaml:3)";
+    const report = await check(repository);
+    expect([report.includes("Data loss"), report.split("\n").at(-2)]).toEqual([false, `${accepted}.`]);
+    const { viewWith, getSquiggles, open } = await editRepository(repository, {
+      settings: { cluster: { connect: "off" } },
+    });
+    await open(release);
+    expect(await viewWith(accepted)).not.toContain("Data loss");
+    expect((await getSquiggles(release)).join()).not.toContain("Data loss");
   });
 
   test("has a hover that links the undo", async () => {
@@ -119,7 +136,7 @@ describe("a renamed release", () => {
 
   test.each(["text", "github", "markdown"])("loses its old claim, once, in the %s report", async (format) => {
     const [problems = ""] = (await check(createChange(flux, newReleaseName), format)).split(
-      /#### Changes|^- Persist|^Data loss/m,
+      /#### Changes|^- \w+ [^:]+: to delete|^Data loss/m,
     );
     expect(problems.match(/Data loss: /g)).toHaveLength(1);
     expect(problems).toContain("delete PersistentVolumeClaim queue/queue-spool");
