@@ -20,7 +20,7 @@ import {
   serializeRendering,
   showRendering,
 } from "./buildFiles.ts";
-import { chooseOverlayByCluster } from "./clusterEvidence.ts";
+import { compareWithCompetitor, selectOverlaysOfCluster } from "./clusterEvidence.ts";
 import {
   areIdenticalUnits,
   areSameUnits,
@@ -175,8 +175,8 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
 
   /**
    * Derives the units that apply the file, using the live objects to narrow them down. The live objects show whether an
-   * overlay that is included by another overlay is also applied by itself. They may also identify one of several
-   * candidate overlays.
+   * overlay that is included by another overlay is also applied by itself. They also rule out the candidate
+   * overlays that this cluster does not run.
    */
   const deriveOwnUnits = memoize((file: OpenFile) =>
     graph.derived<readonly FileUnit[]>(() => {
@@ -186,29 +186,43 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
         ({ build, isAppliedAlone }) => build && isAppliedAlone?.(listObjectsInCluster(build, file)),
       );
       const units = innerUnits.length === 0 ? outerUnits : toCandidates([...innerUnits, ...outerUnits]);
-      const candidates = listBuilds(units, "candidate");
-      const chosenIndex = chooseOverlayByCluster(
-        candidates.map((build) => ({
-          deployer: build.deployer,
-          objects: listObjectsInCluster(build, file),
-          isOtherCluster: placements.findOtherCluster(build.file) !== undefined,
-        })),
-      );
-      const build = candidates[chosenIndex ?? -1];
-      if (build === undefined) return units;
+      const candidates = listBuilds(units, "candidate").map((build) => ({
+        build,
+        deployer: build.deployer,
+        objects: listObjectsInCluster(build, file),
+        isOtherCluster: placements.findOtherCluster(build.file) !== undefined,
+      }));
+      const remaining = selectOverlaysOfCluster(candidates);
+      const [first, second] = remaining;
+      if (first === undefined) return units;
       // The cluster cannot rule out an overlay that was not rendered.
       const unrenderedUnits = units.flatMap(({ unit, failed }): FileUnit | readonly never[] =>
         failed ? { relation: "candidate", unit, failed } : [],
       );
-      return [{ relation: "applies", unit: build.unit, build }, ...unrenderedUnits];
+      if (second === undefined)
+        return [{ relation: "applies", unit: first.build.unit, build: first.build }, ...unrenderedUnits];
+      return units.flatMap((unit): FileUnit | readonly never[] => {
+        const own = remaining.find(({ build }) => build === unit.build);
+        if (own === undefined) return unit.build === undefined ? unit : [];
+        const isRival = remaining.some((other) => other !== own && compareWithCompetitor(own, other) !== "apart");
+        return { ...unit, isRival };
+      });
     }, areIdenticalUnits),
   );
+
+  /** Leaves out the units whose objects this cluster has from another one, unless that leaves none. */
+  function dropOutrivaled(units: readonly FileUnit[]): readonly FileUnit[] {
+    const kept = units.filter(
+      ({ build }) => !build || placements.findOtherCluster(build.file)?.evidence !== "competitor",
+    );
+    return kept.length === 0 ? units : kept;
+  }
 
   function listUnits(file: OpenFile): readonly FileUnit[] {
     const renderedUnits = listRenderedUnits(file);
     const units = [
       ...(renderedUnits.some(isOwnUnit) ? deriveOwnUnits(file).get() : []),
-      ...renderedUnits.filter(isConfigured),
+      ...dropOutrivaled(renderedUnits.filter(isConfigured)),
     ];
     for (const unit of declaredUnitsByUri.get(file.uri) ?? [])
       if (!units.some((other) => other.unit.id === unit.id)) units.push({ relation: "declares", unit });

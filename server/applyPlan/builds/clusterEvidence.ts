@@ -3,8 +3,13 @@
  * the command line both decide by these functions.
  */
 
+import { parseLastApplied } from "../../../shared/clientside/lastApplied.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { getFieldName, type PathElement } from "../../../shared/fieldpath/pathElement.ts";
+import { iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
+import { isCollection, isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { mayApplyManifests } from "../../../shared/ownership/owners/managers.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import type { ObjectInCluster } from "../../desiredState/catalog/public.ts";
 import { isTrackedBy } from "../../desiredState/deployers/public.ts";
@@ -65,11 +70,15 @@ export function compareWithCompetitor(unit: UnitEvidence, competitor: UnitEviden
  * inconclusive.
  */
 export function chooseOverlayByCluster(candidates: readonly UnitEvidence[]): number | undefined {
+  const [first, second] = selectOverlaysOfCluster(candidates);
+  return first !== undefined && second === undefined ? candidates.indexOf(first) : undefined;
+}
+
+/** Selects the candidates that this cluster may run. Empty if it has none of them, or is still being read. */
+export function selectOverlaysOfCluster<Unit extends UnitEvidence>(candidates: readonly Unit[]): readonly Unit[] {
   const possible = candidates.filter(({ isOtherCluster }) => !isOtherCluster);
-  const chooseOnly = (units: readonly UnitEvidence[]): number | undefined =>
-    units[0] !== undefined && units.length === 1 ? candidates.indexOf(units[0]) : undefined;
-  if (possible.length === 1 && candidates.length > 1) return chooseOnly(possible);
-  if (possible.some(isTracked)) return chooseOnly(possible.filter(isTracked));
+  if (possible.length === 1 && candidates.length > 1) return possible;
+  if (possible.some(isTracked)) return possible.filter(isTracked);
   const isLiveStateKnown = possible.every(
     ({ objects }) =>
       objects.length > 0 && objects.every(({ live }) => live.state === "live" || live.state === "absent"),
@@ -77,14 +86,9 @@ export function chooseOverlayByCluster(candidates: readonly UnitEvidence[]): num
   const existing = isLiveStateKnown
     ? possible.filter(({ objects }) => objects.some(({ live }) => live.state === "live"))
     : [];
-  return chooseOnly(
-    existing.filter(
-      (unit) =>
-        !existing.some(
-          (competitor) => competitor !== unit && compareWithCompetitor(unit, competitor) === "contradicted",
-        ),
-    ),
-  );
+  const isContradicted = (unit: Unit): boolean =>
+    existing.some((competitor) => competitor !== unit && compareWithCompetitor(unit, competitor) === "contradicted");
+  return existing.filter((unit) => !isContradicted(unit));
 }
 
 function isTracked({ deployer, objects }: UnitEvidence): boolean {
@@ -100,7 +104,7 @@ function listOwnObjects({ objects }: UnitEvidence): readonly ObjectInCluster[] {
 
 interface ManifestAndLive {
   readonly manifest: Value;
-  readonly live: Value;
+  readonly live: LiveObject;
 }
 
 const indexLiveObjects = memoize((unit: UnitEvidence): ReadonlyMap<string, ManifestAndLive> => {
@@ -114,33 +118,51 @@ const indexLiveObjects = memoize((unit: UnitEvidence): ReadonlyMap<string, Manif
       stringAt(live, "metadata", "namespace"),
       stringAt(live, "metadata", "name"),
     ].join("\n");
-    return [[id, { manifest: value, live }] as const];
+    return [[id, { manifest: value, live: answer.live }] as const];
   });
   return new Map(entries);
 });
 
-/** Maps each of a manifest's scalar fields to whether the live object has its value. */
+/**
+ * Maps each of a manifest's scalar fields to whether the cluster was given its value. A hotfix or an autoscaler may
+ * have set any variant's value, so for their fields only the last-applied annotation counts.
+ */
 const compareFields = memoize(({ manifest, live }: ManifestAndLive): ReadonlyMap<string, boolean> => {
   const matchesByField = new Map<string, boolean>();
-  function visit(field: string, value: Value, liveValue: Value | undefined): void {
-    if (matchesByField.size >= maxComparedFields || ignoredFields.has(field)) return;
-    if (isMap(value))
-      for (const [key, child] of value)
-        visit(`${field}/${key}`, child, isMap(liveValue) ? liveValue.get(key) : undefined);
-    else if (isList(value)) {
-      const liveItems = new Map(
-        (isList(liveValue) ? liveValue : []).map((item, index) => [stringAt(item, "name") ?? index, item]),
-      );
-      for (const [index, item] of value.entries()) {
-        const key = stringAt(item, "name") ?? index;
-        visit(`${field}/${key}`, item, liveItems.get(key));
-      }
-    } else if (value !== null) matchesByField.set(field, liveValue !== undefined && equalValues(value, liveValue));
+  const editedFields = listEditedFields(live);
+  const record = editedFields.size === 0 ? undefined : parseLastApplied(live.object).value;
+  function visit(field: string, value: Value, liveValue: Value | undefined, recorded: Value | undefined): void {
+    const isEdited = editedFields.has(field);
+    if (matchesByField.size >= maxComparedFields || ignoredFields.has(field) || (isEdited && !record)) return;
+    const applied = isEdited ? recorded : liveValue;
+    if (isCollection(value)) {
+      const [appliedChildren, recordedChildren] = [indexChildren(applied), indexChildren(recorded)];
+      for (const [key, child] of indexChildren(value))
+        visit(`${field}/${key}`, child, appliedChildren.get(key), recordedChildren.get(key));
+    } else if (value !== null) matchesByField.set(field, applied !== undefined && equalValues(value, applied));
   }
   // The values of a live Secret are masked.
-  if (stringAt(manifest, "kind") !== "Secret") visit("", manifest, live);
+  if (stringAt(manifest, "kind") !== "Secret") visit("", manifest, live.object, record);
   return matchesByField;
 });
+
+/** A list item goes by its name, or else by its position. */
+function indexChildren(value: Value | undefined): ReadonlyMap<string | number, Value> {
+  if (isMap(value)) return value;
+  return new Map(isList(value) ? value.map((item, index) => [stringAt(item, "name") ?? index, item]) : []);
+}
+
+/** Lists the fields of the managers that apply no manifests, spelled as in `compareFields`. */
+function listEditedFields({ managedFields }: LiveObject): ReadonlySet<string> {
+  const formatStep = (step: PathElement): unknown =>
+    step.kind === "key" ? step.keys.find(({ name }) => name === "name")?.value : getFieldName(step);
+  const entries = managedFields.filter(
+    ({ manager, operation, subresource }) =>
+      subresource === "scale" || (subresource === "" && operation === "Update" && !mayApplyManifests(manager)),
+  );
+  const paths = entries.flatMap(({ fields }) => [...iteratePaths(leaves(fields))]);
+  return new Set(paths.map((path) => `/${path.map(formatStep).join("/")}`));
+}
 
 const maxComparedFields = 5_000;
 const ignoredFields: ReadonlySet<string> = new Set(["/status", "/metadata/namespace"]);

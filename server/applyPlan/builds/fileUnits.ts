@@ -38,6 +38,8 @@ export interface FileUnit extends Partial<Pick<RenderedInnerUnit, "isAppliedAlon
   readonly failed?: RenderedUnit;
   /** Why it is not known how the file is applied. */
   readonly problem?: string;
+  /** Set if another candidate applies the same live objects, so that the cluster runs at most one of them. */
+  readonly isRival?: boolean;
 }
 
 /** The unit of a file that is applied as it is written, or whose real unit is unknown. */
@@ -54,6 +56,10 @@ export function listBuilds(units: readonly FileUnit[], ...relations: readonly Un
   return units.flatMap(({ build, relation }) =>
     build && (relations.length === 0 || relations.includes(relation)) ? build : [],
   );
+}
+
+export function listRivalBuilds(units: readonly FileUnit[]): readonly UnitBuild[] {
+  return listBuilds(units.filter(({ isRival }) => isRival));
 }
 
 /** Returns the reason why no single build is known to apply the file, even though the file is an input of a unit. */
@@ -189,8 +195,8 @@ export function toCandidates(units: readonly FileUnit[]): readonly FileUnit[] {
  * Lists the values to compare by reference to detect a change of the unit. At least one of them is replaced whenever
  * the unit changes.
  */
-export function listUnitParts({ unit, relation, problem, build, failed }: FileUnit): readonly unknown[] {
-  return [relation, problem, build ?? failed ?? unit];
+export function listUnitParts({ unit, relation, problem, build, failed, isRival }: FileUnit): readonly unknown[] {
+  return [relation, problem, isRival, build ?? failed ?? unit];
 }
 
 export function areIdenticalUnits(before: readonly FileUnit[], after: readonly FileUnit[]): boolean {

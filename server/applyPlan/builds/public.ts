@@ -8,7 +8,7 @@
 export { listRenderProblems } from "./buildFailures.ts";
 export { parseChartCrds } from "./chartCrds.ts";
 export { chooseOverlayByCluster, compareWithCompetitor, type UnitEvidence } from "./clusterEvidence.ts";
-export { type FileUnit, findUnitProblem, isOwnUnit, listBuilds, type UnitBuild } from "./fileUnits.ts";
+export { type FileUnit, findUnitProblem, isOwnUnit, listBuilds, listRivalBuilds, type UnitBuild } from "./fileUnits.ts";
 export { buildOverriddenValueHover } from "./overriddenHover.ts";
 export { adaptHoverToSource, findHoveredField } from "./sourceHover.ts";
 export {

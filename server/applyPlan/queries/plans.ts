@@ -29,7 +29,7 @@ import type { Gap, Plan, PredictedUnit } from "../types/plan.ts";
 import type { DryRunReport } from "../types/plannedObject.ts";
 import type { PlanOptions } from "../types/planOptions.ts";
 import type { QueryContext } from "./context.ts";
-import { listNamespaceGaps } from "./otherNamespaces.ts";
+import { findMissingObjects, listNamespaceGaps } from "./otherNamespaces.ts";
 import { placeAndDecide } from "./placeAndDecide.ts";
 import { resolveUnit } from "./resolutions/resolveUnit.ts";
 import { planRewrite } from "./rewrites.ts";
@@ -75,9 +75,17 @@ export async function planUnit(
     }
   }
   const plannedFiles = plannedScopes.map(({ scope, objects }) => ({ file: scope.build?.file ?? scope.file, objects }));
-  const assembled = assemblePlan(unit, [...fragments, { gaps: await listNamespaceGaps(context, plannedFiles) }]);
+  const namespaceGaps = await listNamespaceGaps(context, plannedFiles);
+  const assembled = assemblePlan(unit, [...fragments, { gaps: namespaceGaps }]);
+  // An object that seems to be in another namespace would miss everything that it refers to.
+  const settled = plannedFiles.map(({ file }) => namespaceGaps.length === 0 || !findMissingObjects(context, file));
   const related = options.links
-    ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected")
+    ? await relateObjects(
+        assembled,
+        linked.filter((_, index) => settled[index]).flat(),
+        context,
+        options.links === "unaffected",
+      )
     : assembled;
   const resolved =
     options.resolutions && (await resolveUnit(unit.id, plannedScopes, options.resolutions, options.onDryRun));

@@ -14,6 +14,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import { isSameJson } from "../../io/caching/graph.ts";
+import { projectConfigName } from "../../io/files/public.ts";
 import { createFileAnalyzer } from "../analysis/analysis.ts";
 import { type ChangeEvents, createChangeEvents } from "../analysis/changeEvents.ts";
 import { shareDryRunFacts } from "../analysis/sharedDryRuns.ts";
@@ -90,7 +91,7 @@ export function createUnitSession(options: SessionOptions): UnitSession {
   };
 
   function filesChanged(changedPaths?: readonly string[]): void {
-    unitPlacer?.recheck();
+    if (changedPaths?.some((file) => file.endsWith(projectConfigName)) !== false) unitPlacer?.recheck();
     sources.commits.expire();
     refresher.scan();
     crds.onFilesChanged(changedPaths);
@@ -192,7 +193,7 @@ function createFileHandlers(parts: SessionParts): Pick<SessionHost, "open" | "ch
       file.save();
       sources.commits.expire();
       appliers.forgetRemovedObjects(file);
-      if (file.role.kind === "rules") filesChanged([]);
+      if (file.role.kind === "rules") filesChanged(file.path === undefined ? [] : [file.path]);
       // For a source file, the rendered output is what gets applied.
       const appliedFile = builds.getBuild(file)?.file ?? file;
       if (appliedFile !== file) appliedFile.save();

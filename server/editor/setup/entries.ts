@@ -1,8 +1,9 @@
 /** Writes proposals as entries of `.field-ownership.yaml`. */
 
 import path from "node:path";
+import { findGlobLimitError } from "../../../shared/manifest/glob.ts";
 import type { DeploymentChoice, ProposedEntry } from "../../../shared/messages.ts";
-import { toSlashes } from "../../io/files/public.ts";
+import { isWithin, listFolderAndAncestors, toSlashes } from "../../io/files/public.ts";
 import type { ReleaseDeployment } from "./deployments.ts";
 import type { SetupScope } from "./model.ts";
 
@@ -47,6 +48,21 @@ export function toReleaseEntry(scope: SetupScope, known: KnownRelease): Proposed
 
 export function toConfigPath({ configFile }: SetupScope, file: string): string {
   return toSlashes(path.relative(path.dirname(configFile), file)) || ".";
+}
+
+export function findCommonFolder(files: readonly string[]): string {
+  const folders = listFolderAndAncestors(path.dirname(files[0] ?? ""));
+  return folders.find((folder) => files.every((file) => isWithin(file, folder))) ?? "";
+}
+
+/** Widens an entry to the paths of `others`, by a glob with alternatives. */
+export function joinEntryPaths(entry: ProposedEntry, others: readonly ProposedEntry[]): ProposedEntry {
+  const paths = [...new Set([entry, ...others].map((one) => one.path))].sort();
+  if (paths.length === 1 || paths.some((one) => /[,}]/.test(one))) return entry;
+  const folder = path.posix.dirname(entry.path);
+  const prefix = paths.every((one) => one.startsWith(`${folder}/`)) ? `${folder}/` : "";
+  const glob = `${prefix}{${paths.map((one) => one.slice(prefix.length)).join(",")}}`;
+  return findGlobLimitError(glob) === undefined ? { ...entry, path: glob } : entry;
 }
 
 function omitIfEmpty(texts: readonly string[]): readonly string[] | undefined {

@@ -14,9 +14,10 @@ import {
   listCommandSnapshots,
   searchOtherNamespaces,
 } from "../../applyPlan/queries/public.ts";
+import { isSameJson } from "../../io/caching/graph.ts";
 import { isWithin } from "../../io/files/public.ts";
 import type { ManifestDeployment, ManifestInput } from "./deployments.ts";
-import { toEntry } from "./entries.ts";
+import { joinEntryPaths, toEntry } from "./entries.ts";
 import type { SetupProposal, SetupQuestion, SetupScope } from "./model.ts";
 import { preferScripts, type Sourced } from "./releaseQuestions.ts";
 
@@ -31,13 +32,14 @@ export async function askAboutManifests(
   const missing = findMissingObjects(context, appliedFile);
   const isManagerConfigured = context.sources.files.getRules(build?.path ?? scope.path)?.manager !== undefined;
   if (snapshots.length === 0 || (missing === undefined && isManagerConfigured)) return undefined;
-  const allCommands = (await listDeployments()).flatMap(({ deployment, source, isFromDocs, isUncertain }) => {
+  const deployments = await listDeployments();
+  const allCommands = deployments.flatMap(({ deployment, source, isFromDocs, isUncertain }) => {
     const entry = toManifestEntry(scope, build, deployment);
     return entry === undefined
       ? []
       : {
           title: `${source} ${isUncertain ? "may apply" : "applies"} this ${describeApply(entry.chosen)}`,
-          entry,
+          entry: joinEntryPaths(entry, listEntriesLike(scope, entry, deployments, source)),
           isFromDocs,
         };
   });
@@ -62,6 +64,28 @@ export async function askAboutManifests(
     proposals: [...choices, ...dropRepeats(elsewhere), ...keeping],
     acceptLabel: found.length === 1 ? `Use ${found[0]}` : undefined,
   };
+}
+
+/**
+ * Lists the entries for what a script or a page applies in the same namespace and way as `entry`. A path that it also
+ * applies in another way, or that has settings already, is left to its own question.
+ */
+function listEntriesLike(
+  scope: SetupScope,
+  { chosen }: ProposedEntry,
+  deployments: readonly Sourced<ManifestDeployment>[],
+  source: string,
+): readonly ProposedEntry[] {
+  if (chosen.namespace === undefined) return [];
+  const isUnset = (file: string): boolean => scope.context.sources.files.getRules(file)?.namespace === undefined;
+  const entries = deployments
+    .filter((sourced) => sourced.source === source)
+    .flatMap(({ deployment }) =>
+      deployment.inputs.flatMap((input) => (isUnset(input.path) && toInputEntry(scope, input, deployment)) || []),
+    );
+  return [...groupBy(entries, (entry) => entry.path).values()]
+    .filter((ofPath) => ofPath.every((entry) => isSameJson(entry.chosen, chosen)))
+    .map(([first]) => first);
 }
 
 /** A command is proposed only if the applier is not known, or if the live objects show that the command is in use. */
@@ -104,10 +128,18 @@ function dropRepeats(proposals: readonly SetupProposal[]): readonly SetupProposa
 export function toManifestEntry(
   scope: SetupScope,
   build: UnitBuild | undefined,
-  { inputs, namespace, manager, isServerSide, forcesConflicts }: ManifestDeployment,
+  deployment: ManifestDeployment,
 ): ProposedEntry | undefined {
-  const input = inputs.find((candidate) => appliesFile(candidate, scope.path, build));
-  if (input === undefined) return undefined;
+  const input = deployment.inputs.find((candidate) => appliesFile(candidate, scope.path, build));
+  return input && toInputEntry(scope, input, deployment, build?.path);
+}
+
+function toInputEntry(
+  scope: SetupScope,
+  input: ManifestInput,
+  { namespace, manager, isServerSide, forcesConflicts }: ManifestDeployment,
+  kustomizationFile = path.join(input.path, "kustomization.yaml"),
+): ProposedEntry | undefined {
   const { kubectlDefaults } = scope.context.sources.targets.resolveApplier(scope.path, undefined);
   // An entry would override the kuberc, which decides what the command leaves open.
   const isLeftToKuberc = isServerSide === undefined && kubectlDefaults?.isServerSide === true;
@@ -118,7 +150,7 @@ export function toManifestEntry(
   } as const;
   const chosen = { namespace, ...(!isLeftToKuberc && applier) };
   if (isLeftToKuberc && namespace === undefined) return undefined;
-  if (input.kind === "kustomization") return toEntry(scope, build?.path ?? input.path, "", chosen);
+  if (input.kind === "kustomization") return toEntry(scope, kustomizationFile, "", chosen);
   return toEntry(scope, input.path, ({ file: "", folder: "*", tree: "**" } as const)[input.kind], chosen);
 }
 

@@ -9,7 +9,7 @@ export interface SetupQuestion {
   /** What was found, such as "Found in namespace vote". */
   readonly title: string;
   /** What is to be confirmed, to follow "choose" in the status bar. */
-  readonly subject: "the release" | "the namespace" | "how it is applied";
+  readonly subject: "the release" | "the namespace" | "the overlay" | "how it is applied";
   /** The answers, the likeliest first. */
   readonly proposals: readonly SetupProposal[];
   /** The label of the click that takes the first proposal. Absent if the evidence does not decide. */
@@ -22,6 +22,8 @@ export interface SetupQuestion {
 
 export interface SetupProposal {
   readonly title: string;
+  /** Set if the lens has a click for this answer. */
+  readonly label?: string;
   readonly entry: ProposedEntry;
 }
 

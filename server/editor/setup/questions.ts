@@ -11,6 +11,7 @@ import { type ProposedDeployment, resolveDeployment } from "./deployments.ts";
 import { toReleaseEntry } from "./entries.ts";
 import { askAboutManifests, toManifestEntry } from "./manifestQuestions.ts";
 import type { SetupQuestion, SetupScope } from "./model.ts";
+import { askForOverlay } from "./overlayQuestions.ts";
 import {
   askForDeployer,
   askForRelease,
@@ -78,6 +79,8 @@ export function createSetupQuestions(context: QueryContext): SetupQuestions {
     async ask(file) {
       const scope = toScope(file);
       if (scope === undefined) return undefined;
+      const overlayQuestion = await askForOverlay(scope);
+      if (overlayQuestion !== undefined) return overlayQuestion;
       const build = builds.getBuild(file);
       if (build?.release !== undefined) return askAboutRelease(scope, build);
       if (build === undefined && mayBelongToRelease(scope))

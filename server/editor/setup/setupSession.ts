@@ -18,6 +18,7 @@ import { projectConfigName } from "../../io/files/public.ts";
 import { needsHelmReleaseChoice } from "../queries/unitStatus.ts";
 import type { Session } from "../session/model.ts";
 import type { SetupQuestion } from "./model.ts";
+import { foldRivalFindings } from "./overlayQuestions.ts";
 import { createSetupQuestions } from "./questions.ts";
 import { findScriptKind } from "./scripts/fileNames.ts";
 import { hasOnlyUnreadableReleases } from "./unreadableReleases.ts";
@@ -72,9 +73,14 @@ export function withSetupQuestions(session: Session, context: QueryContext): Ses
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
+    async getDiagnostics(uri) {
+      const findings = await session.getDiagnostics(uri);
+      const file = context.sources.openFiles.get(uri);
+      return file === undefined ? findings : foldRivalFindings(context, file, findings);
+    },
     async getLenses(uri) {
-      const lenses = await session.getLenses(uri);
       const question = await getQuestion(uri);
+      const lenses = await session.getLenses(uri);
       if (question === undefined) return (await needsClusterToAsk(uri)) ? lenses.map(addConnectStep) : lenses;
       return [toLens(question), ...keepVerdicts(question, lenses)];
     },
@@ -144,16 +150,18 @@ function toLink({ acceptLabel, proposals: [first] }: SetupQuestion): ProposalLin
   return acceptLabel === undefined || first === undefined ? undefined : { title: acceptLabel, entry: first.entry };
 }
 
+const maxAnswersInLens = 4;
+
 function toLens(question: SetupQuestion): LocatedLens {
   const link = toLink(question);
   const opens = question.subject === "the release" ? "releases" : "menu";
-  const steps: readonly LensStep[] =
-    link === undefined
-      ? [{ title: "Choose…", runs: opens }]
-      : [
-          { ...link, runs: "useProposal" },
-          { title: "Other…", runs: opens },
-        ];
+  const other: LensStep = { title: link === undefined ? "Choose…" : "Other…", runs: opens };
+  const answers = question.proposals.flatMap(({ label, entry }) =>
+    label === undefined ? [] : { title: label, entry },
+  );
+  const hasAllAnswers = answers.length > 0 && answers.length <= maxAnswersInLens;
+  const links = link ? [link] : hasAllAnswers ? answers : [];
+  const steps = [...links.map((one): LensStep => ({ ...one, runs: "useProposal" })), ...(hasAllAnswers ? [] : [other])];
   return { range: { start: 0, end: 0 }, title: question.title, opens, steps };
 }
 

@@ -39,7 +39,7 @@ export function identifyFinding(finding: Finding): string {
   return `${finding.unitName} ${identifyInUnit(finding)}`;
 }
 
-function identifyInUnit(finding: Finding): string {
+export function identifyInUnit(finding: Finding): string {
   return `${finding.object && getObjectId(finding.object)} ${getViewFindingId(finding)}`;
 }
 

@@ -9,10 +9,10 @@ import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
-import { compareWithCompetitor } from "../../applyPlan/builds/public.ts";
+import { chooseOverlayByCluster, compareWithCompetitor, type UnitEvidence } from "../../applyPlan/builds/public.ts";
 import { setAside } from "../../applyPlan/plan/public.ts";
-import type { InputFileText, PlanOptions } from "../../applyPlan/types/public.ts";
-import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
+import type { InputFileText, Plan, PlanOptions } from "../../applyPlan/types/public.ts";
+import { namespaceMissing, takesOver, unknownKind } from "../../checks/rules/public.ts";
 import { getUnitEntryFile, listUnitAndAncestors, matchesOverlay } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
@@ -222,6 +222,22 @@ export function createUnitPlacer(
     return undefined;
   }
 
+  /** A unit that the user names is checked in any case. If it overwrites another variant's values, this finds which. */
+  async function findHeldCompetitor({ unit, objects }: Plan): Promise<ApplyUnit | undefined> {
+    const overwrites = objects.some(({ findings }) => findings.some(({ code }) => code === takesOver.code));
+    if (!overwrites || unit.source.kind !== "kustomization") return undefined;
+    const readFormer = async (one: ApplyUnit) => (await getEvidence(one)).readBeforeChange();
+    const contradicting: UnitEvidence[] = [];
+    const competitors: ApplyUnit[] = [];
+    for (const competitor of findCompetitors(unit, objects, [])) {
+      const other = await readFormer(competitor);
+      if (compareWithCompetitor(await readFormer(unit), other) !== "contradicted") continue;
+      contradicting.push(other);
+      competitors.push(competitor);
+    }
+    return competitors[chooseOverlayByCluster(contradicting) ?? -1];
+  }
+
   /**
    * Whether the unit may be new and in the same folder as its competitor, so that both are for this cluster. Without a
    * base revision, even a committed unit may be new.
@@ -301,6 +317,9 @@ export function createUnitPlacer(
       const note = plan.placement.evidence === "same-name" ? plan.placement.reason : undefined;
       return { ...replanned, selection: provenSelection, plan: withNote(replanned.plan, note) };
     }
+    const heldUnit = placement === here ? await findHeldCompetitor(plan) : undefined;
+    if (heldUnit !== undefined)
+      return { ...planned, selection, plan: withNote(plan, `this cluster holds ${heldUnit.name}, not ${unit.name}`) };
     const competitor = (await getOutline(unit)).errorCodes.size > 0 ? competitorsById.get(unit.id) : undefined;
     if (competitor === undefined) return { ...planned, selection, plan };
     const note = `${unit.name} and ${competitor} apply the same objects, so one may be for another cluster. ${formatNextStep(adviseOnOtherCluster({ evidence: "competitor" }))}`;

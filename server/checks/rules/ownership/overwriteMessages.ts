@@ -44,7 +44,7 @@ const messages: Record<OverwriteMessageId, (words: OverwriteWords) => string> = 
   undoScaleToZero: ({ change }) => `undo a scale to zero: ${change}`,
   rollBack: ({ change }) => `go back to an older version: ${change}`,
   overwriteLive: ({ change }) => `overwrite the live value: ${change}`,
-  overwriteUncommitted: ({ change }) => `overwrite a value that is in no commit: ${change}`,
+  overwriteUncommitted: ({ change }) => `overwrite a value that these files never had: ${change}`,
   overwriteForeign: ({ change }) => `overwrite a value that is not from your files: ${change}`,
   emptyLive: ({ change }) => `empty ${change}`,
   emptyOnlyCopy: ({ change }) => `empty ${change}, whose live value may have no other copy`,

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { parsePathRules } from "../../../../shared/manifest/pathRules.ts";
 import { type PastedCommandResponse, pastedCommandRequest } from "../../../../shared/messages.ts";
 import { editRepository } from "../../../support/changes.ts";
+import { createFakeCluster } from "../../../support/cluster.ts";
 import { acceptProposal } from "../../../support/proposals.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 
@@ -134,4 +135,24 @@ test("a changed values file beside one that has a release still leads to the lis
   await edited.type("values-b.yaml", "2", "3");
   await edited.viewWith("values-b.yaml");
   expect(await edited.lensesWith("checked")).toEqual(["1: Not checked: choose the release"]);
+});
+
+test("one answer covers the files that the same page applies in the same way", async () => {
+  const commands = [
+    ...["web", "hpa", "twice"].map((name) => `kubectl apply -n pay -f k8s/${name}.yaml`),
+    ...["other", "twice"].map((name) => `kubectl apply -n test -f k8s/${name}.yaml`),
+  ];
+  const files = ["web", "hpa", "other", "twice"].map((name) => [`k8s/${name}.yaml`, manifest.replace("web", name)]);
+  const repository = repositoryWith({ "up.sh": commands.join("\n"), ...Object.fromEntries(files) });
+  const edited = await editRepository(repository, {
+    cluster: createFakeCluster().cluster,
+    settings: { cluster: { connect: "auto" } },
+  });
+  await edited.open("k8s/web.yaml");
+  await edited.editor.until(
+    () => edited.getLenses("k8s/web.yaml"),
+    (lenses) => lenses.join().includes("Use this"),
+  );
+  const { rules } = parsePathRules(await acceptProposal(edited, "k8s/web.yaml"));
+  expect(rules).toMatchObject([{ path: "k8s/{hpa.yaml,web.yaml}", namespace: "pay" }]);
 });
