@@ -140,7 +140,7 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     const env = { ...createSourceEnvironment(helm), HELM_PLUGINS: `${root}/plugins` };
     const { resolve } = createLoopbackResolver(env, { limits: { chart: { maxBytes: 2 ** 20, maxFiles: 3 } } });
     const reasons = {
-      escape: /leaves its folder/,
+      escape: /outside of the chart/,
       name: /no valid Chart/,
       bomb: /more than 1 MiB/,
       many: /more than 3 files/,

@@ -1,11 +1,13 @@
 /**
- * Reads and writes `.tgz` archives in memory. Reading yields only regular files with relative paths, within limits on
- * size and file count.
+ * Reads and writes the `.tgz` archives of charts in memory. Reading follows Helm's loader, within our own limits on size
+ * and file count. It follows no link, and yields only relative paths.
  */
+import path from "node:path";
 import { promisify } from "node:util";
 import { gunzip, gzipSync } from "node:zlib";
 import { Parser } from "tar/core/raw";
 import { getErrorCode } from "../files/readErrors.ts";
+import { readSparseFile } from "./sparseFiles.ts";
 
 export interface ArchiveLimits {
   /** The maximum size of the unpacked archive. */
@@ -13,42 +15,62 @@ export interface ArchiveLimits {
   readonly maxFiles: number;
 }
 
-/** `problem` completes a sentence about the archive: "has more than 10 files". */
-export type ArchiveContents = { readonly files: ReadonlyMap<string, Buffer> } | { readonly problem: string };
+export type ArchiveContents = { readonly files: ReadonlyMap<string, Buffer> } | ArchiveProblem;
+
+interface ArchiveProblem {
+  /** Completes a sentence about the archive: "has more than 10 files". */
+  readonly problem: string;
+  /** Set if only a limit of ours refuses the archive. Otherwise Helm refuses it too. */
+  readonly isAtLimit?: true;
+}
 
 const tarBlockSize = 512;
 const maxPathLength = 1024;
-const invalidArchiveResult = { problem: "is not a valid .tgz archive" };
 
-/** Unpacks a `.tgz` into a map of files, keyed by slash-separated paths that are safe to join to a folder. */
-export async function unpackTgzArchive(
-  gzippedTar: Buffer,
-  { maxBytes, maxFiles }: ArchiveLimits,
-): Promise<ArchiveContents> {
+/**
+ * Unpacks a chart into a map of files, keyed by their slash-separated paths in the chart, which are safe to join to a
+ * folder. Counterpart in Go: `LoadArchiveFiles`.
+ */
+export async function unpackChartArchive(gzippedTar: Buffer, limits: ArchiveLimits): Promise<ArchiveContents> {
   try {
-    const tar = await promisify(gunzip)(gzippedTar, { maxOutputLength: Math.max(maxBytes, 1) });
-    return readTarFiles(tar, maxFiles);
+    const tar = await promisify(gunzip)(gzippedTar, { maxOutputLength: Math.max(limits.maxBytes, 1) });
+    return readTarFiles(tar, limits);
   } catch (error) {
     return getErrorCode(error) === "ERR_BUFFER_TOO_LARGE"
-      ? { problem: `unpacks to more than ${Math.ceil(maxBytes / 2 ** 20)} MiB` }
-      : invalidArchiveResult;
+      ? refuseSize(limits)
+      : { problem: "is not a valid .tgz archive" };
   }
 }
 
-function readTarFiles(tar: Buffer, maxFiles: number): ArchiveContents {
+function refuseSize({ maxBytes }: ArchiveLimits): ArchiveProblem {
+  return { problem: `unpacks to more than ${Math.ceil(maxBytes / 2 ** 20)} MiB`, isAtLimit: true };
+}
+
+function readTarFiles(tar: Buffer, limits: ArchiveLimits): ArchiveContents {
   const files = new Map<string, Buffer>();
   // Unlike the library's commands, its parser does not unpack a second layer of compression, past our limit on the size.
   const parser = new Parser({ strict: true });
   parser.push(tar);
   parser.end();
+  let headerStart = 0;
+  let unpackedBytes = 0;
   for (let event = parser.next(); event !== undefined; event = parser.next()) {
-    if (event.type !== "entry" || event.entry.type === "Directory") continue;
-    const { type, path, size } = event.entry;
-    if (type !== "File" && type !== "OldFile") return { problem: "contains a link or a special file" };
-    const name = toSafeRelativePath(path);
-    if (name === undefined) return { problem: "contains a path that leaves its folder" };
-    if (files.size === maxFiles && !files.has(name)) return { problem: `has more than ${maxFiles} files` };
-    files.set(name, tar.subarray(parser.offset, parser.offset + size));
+    if (event.type !== "entry") continue;
+    const { type, path: entryName, size } = event.entry;
+    const headers = tar.subarray(headerStart, parser.offset);
+    headerStart = parser.offset + roundUpToTarBlock(size);
+    if (type === "Directory") continue;
+    // A link or a device has no body, and so is an empty file to Helm.
+    const body = tar.subarray(parser.offset, parser.offset + size);
+    const file = type === "SparseFile" ? readSparseFile(headers, body) : { name: entryName, size, expand: () => body };
+    if (file === undefined) return { problem: `has ${quote(entryName)} in an old sparse format`, isAtLimit: true };
+    const name = toPathInChart(file.name ?? entryName);
+    if (typeof name !== "string") return name;
+    unpackedBytes += file.size;
+    if (!(unpackedBytes <= limits.maxBytes)) return refuseSize(limits);
+    if (files.size === limits.maxFiles && !files.has(name))
+      return { problem: `has more than ${limits.maxFiles} files`, isAtLimit: true };
+    files.set(name, file.expand());
   }
   return { files };
 }
@@ -75,11 +97,20 @@ function createTarEntry(name: string, type: string, content: Buffer): readonly B
   return [header, content, Buffer.alloc(roundUpToTarBlock(content.length) - content.length)];
 }
 
-/** Normalizes an entry's path; undefined if it could leave the folder on any platform. */
-function toSafeRelativePath(name: string): string | undefined {
-  if (name.length > maxPathLength || /^(?:[\\/]|[a-z]:)/i.test(name) || name.includes("\0")) return undefined;
-  const segments = name.split(/[\\/]/).filter((segment) => segment !== "" && segment !== ".");
-  return segments.length === 0 || segments.some((segment) => /^[. ]+$/.test(segment)) ? undefined : segments.join("/");
+/** Drops the first segment of an entry's path, whatever it is: the chart's name, `.` or nothing. */
+function toPathInChart(entryName: string): string | ArchiveProblem {
+  const [folder, ...segments] = entryName.split(entryName.includes("\\") ? "\\" : "/");
+  const name = path.posix.normalize(segments.join("/"));
+  if (folder === "Chart.yaml" || /^(?:\.\/?$|\.\.|\/|[a-z]:\/)/i.test(name))
+    return { problem: `has ${quote(entryName)} outside of the chart's folder` };
+  // Windows reads a drive, and a segment of dots and spaces, as a way out of the folder.
+  return name.length > maxPathLength || /^[a-z]:|\0/i.test(name) || name.split("/").some((one) => /^[. ]+$/.test(one))
+    ? { problem: `has the path ${quote(entryName)}, which is not safe to unpack`, isAtLimit: true }
+    : name;
+}
+
+function quote(entryName: string): string {
+  return JSON.stringify(entryName.slice(0, 200));
 }
 
 /** Computes a tar header's checksum. The bytes of the checksum field itself count as spaces. */

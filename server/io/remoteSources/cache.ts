@@ -35,6 +35,8 @@ export interface SourceCache {
 
 /** An entry is not evicted this soon after its last use, since another process may be rendering it. */
 export const evictionGraceMs = 600_000;
+/** Raise this when the same download is unpacked in another way, so that it does not find its old entry. */
+const entryFormat = 2;
 /** A temporary folder older than this is assumed to be left over from a killed process. */
 const maxTmpFolderAgeMs = 3_600_000;
 
@@ -120,7 +122,7 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
         // helm wrapper script would pick up the workspace's configuration.
         const fetchResult = await withTemporaryFolder((scratch) => fetch({ scratch, destination }));
         const { name, digest, resolved, bytes } = fetchResult;
-        const entryName = `${sha256(`${address.url.href} ${name} ${digest}`).slice(0, 24)}-${bytes}`;
+        const entryName = `${sha256(`${entryFormat} ${address.url.href} ${name} ${digest}`).slice(0, 24)}-${bytes}`;
         await publishLock.run(() => moveEntryIntoCache(destination, entryName, fetchResult));
         const fetchedAt = Date.now();
         await writeFile(path.join(workFolder, "ref"), `${entryName}/${name} ${resolved} ${fetchedAt} ${digest}\n`);

@@ -10,7 +10,7 @@ import { getErrorCode } from "../files/readErrors.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import type { SourceAddress } from "./address.ts";
-import { unpackTgzArchive } from "./archive.ts";
+import { unpackChartArchive } from "./archive.ts";
 import type { ShareChartIndex } from "./chartIndexes.ts";
 import { FetchError, parseFetchToolError, VersionGoneError, vendorSourceAdvice } from "./fetchError.ts";
 import {
@@ -190,10 +190,9 @@ function readWithinLimit(file: string, maxBytes: number): Promise<Buffer> {
 
 async function unpackChart(file: string, { destination, limits }: FetchContext): Promise<FetchResult> {
   const archiveBytes = await readWithinLimit(file, limits.chart.maxBytes);
-  const archive = await unpackTgzArchive(archiveBytes, limits.chart);
+  const archive = await unpackChartArchive(archiveBytes, limits.chart);
   if ("problem" in archive) throw new FetchError(`its archive ${archive.problem}`, vendorSourceAdvice);
-  // Like Helm, ignore the name of the archive's top folder.
-  const files = new Map([...archive.files].map(([name, content]) => [name.slice(name.indexOf("/") + 1), content]));
+  const { files } = archive;
   const [metadata] = readDocumentsAsKubectl(files.get("Chart.yaml")?.toString("utf8", 0, 2 ** 20) ?? "").documents;
   const name = stringAt(metadata, "name") ?? "";
   if (!/^\w[\w.-]{0,199}$/.test(name))

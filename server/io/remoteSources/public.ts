@@ -1,7 +1,7 @@
 /** What other groups may use of this folder: finding, fetching and caching remote charts and bases. */
 
 export { pinOciChartAdvice } from "./address.ts";
-export { packTgzArchive, unpackTgzArchive } from "./archive.ts";
+export { packTgzArchive, unpackChartArchive } from "./archive.ts";
 export { sha256 } from "./fetcher.ts";
 export { findRepositoryCache } from "./localIndexes.ts";
 export { createLocalRevisions, type LocalRevisions, listRefs, type Refs } from "./localRevisions.ts";

@@ -20,9 +20,10 @@ import {
   readRegularFile,
   statPath,
 } from "../../../io/files/public.ts";
-import { packTgzArchive, sha256, unpackTgzArchive } from "../../../io/remoteSources/public.ts";
+import { packTgzArchive, sha256, unpackChartArchive } from "../../../io/remoteSources/public.ts";
 import { describeReadError } from "../kustomize/inputFiles.ts";
 import { hasLocalCrlf } from "../lineEnds.ts";
+import { refuseLockedFile } from "../locatedValues.ts";
 import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
 import { throwRenderError, toReadProblem } from "../refusals.ts";
 
@@ -222,12 +223,14 @@ async function unpackChart({ file, content }: ChartFile, maxUnpackedBytes: numbe
   const key = `${sha256(content)} ${file}`;
   const cached = unpackedArchives.get(key);
   if (cached !== undefined) return cached;
-  const archive = await unpackTgzArchive(content, { maxBytes: maxUnpackedBytes, maxFiles });
-  if ("problem" in archive) throwChartFileError("broken", file, archive.problem);
-  const files: PackedFiles = [...archive.files].map(([packedName, packedContent]) => {
-    const pathInArchive = packedName.slice(packedName.indexOf("/") + 1);
-    return [pathInArchive, { file: path.join(file, pathInArchive), content: packedContent, isPacked: true }];
-  });
+  refuseLockedFile(file, decodeText(content.subarray(0, 1024)));
+  const archive = await unpackChartArchive(content, { maxBytes: maxUnpackedBytes, maxFiles });
+  if ("problem" in archive) throwChartFileError("broken", file, archive.problem, archive.isAtLimit ? undefined : {});
+  if (!archive.files.has("Chart.yaml")) throwChartFileError("broken", file, "has no Chart.yaml in its top folder", {});
+  const files: PackedFiles = [...archive.files].map(([pathInArchive, packedContent]) => [
+    pathInArchive,
+    { file: path.join(file, pathInArchive), content: packedContent, isPacked: true },
+  ]);
   unpackedArchives.set(key, files);
   return files;
 }

@@ -6,7 +6,6 @@ import { expect, test } from "vitest";
 import { type ChartOptions, createChartRenderer } from "../../../../server/desiredState/render/helm/renderer.ts";
 import { findValueUsage } from "../../../../server/desiredState/render/helm/valueUsage.ts";
 import type { Rendering } from "../../../../server/desiredState/render/model.ts";
-import { packTgzArchive, unpackTgzArchive } from "../../../../server/io/remoteSources/archive.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../../support/helm.ts";
@@ -131,25 +130,6 @@ test("a damaged subchart is named", async () => {
   const { render, root } = createChart({ "charts/part.tgz": "" });
   writeFileSync(path.join(root, "charts/part.tgz"), gzipSync("not a tar file"));
   expect((await render()).refusal?.message).toContain("part.tgz is not a valid .tgz archive");
-});
-
-const limits = { maxBytes: 10_000, maxFiles: 2 };
-
-test("an archive keeps long paths", async () => {
-  const files = new Map([[`${"folder/".repeat(30)}ä.yaml`, Buffer.from("a: b")]]);
-  expect(await unpackTgzArchive(packTgzArchive(files), limits)).toEqual({ files });
-});
-
-test.each<[Record<string, string>, string]>([
-  [{ "a/../../b": "" }, "leaves its folder"],
-  [{ "a\\..\\..\\b": "" }, "leaves its folder"],
-  [{ "/b": "" }, "leaves its folder"],
-  [{ a: "", b: "", c: "" }, "more than 2 files"],
-  [{ a: "x".repeat(20_000) }, "unpacks to more than"],
-])("archive %# is refused", async (files, problem) => {
-  expect(await unpackTgzArchive(packTgzArchive(new Map(Object.entries(files))), limits)).toEqual({
-    problem: expect.stringContaining(problem),
-  });
 });
 
 test.each([
