@@ -337,7 +337,6 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       await analyze({ keepsSessions: typedFile !== undefined, onProgress: () => signal.throwIfAborted() }),
       opened,
       service,
-      cache,
       signal,
     );
     return {

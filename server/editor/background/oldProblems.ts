@@ -2,40 +2,24 @@
  * Marks the problems that were there before the user's changes: those that the base has too, against the same cluster.
  */
 
-import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findOldErrors, listFindings, losesData, markPreexisting } from "../../applyPlan/plan/public.ts";
-import type {
-  OwnershipService,
-  Plan,
-  PlanFinding,
-  PlannedObject,
-  PredictionCache,
-} from "../../applyPlan/types/public.ts";
+import type { OwnershipService, Plan, PlanFinding, PlannedObject } from "../../applyPlan/types/public.ts";
 import type { Workspace } from "../../desiredState/catalog/public.ts";
 import { getObjectId } from "../../desiredState/deployers/public.ts";
 import type { Revision } from "../../io/files/public.ts";
 import { isAppliedAsWhole } from "../views/changes/ownProblems.ts";
 
-/** Caches the plans of the base per prediction cache, since both are valid only for the same live objects. */
-const getBasePlansByUnitId = memoize((_: PredictionCache) => new Map<string, Promise<Plan | undefined>>());
-
 export async function markOldProblems(
   plans: readonly Plan[],
   base: Revision,
   service: OwnershipService,
-  cache: PredictionCache,
   signal: AbortSignal,
 ): Promise<readonly Plan[]> {
   const markedPlans: Plan[] = [];
   for (const plan of plans) {
     signal.throwIfAborted();
     const { unit } = plan;
-    const basePlans = getBasePlansByUnitId(cache);
-    const basePlan = listFindings([plan]).some(mayBeOld)
-      ? await getOrCompute(basePlans, unit.id, () => planBase(service, plan))
-      : undefined;
-    // Do not cache the base's plan after a cancellation, since it may be incomplete.
-    if (signal.aborted) basePlans.delete(unit.id);
+    const basePlan = listFindings([plan]).some(mayBeOld) ? await planBase(service, plan) : undefined;
     if (basePlan === undefined) markedPlans.push(plan);
     else {
       const comparedPlan = markPreexisting(plan, basePlan);

@@ -232,8 +232,13 @@ export function createBaseComparison(
     const former = findFormerUnit(unit);
     if (former === undefined) return undefined;
     const selection = getOrAddSelection(base, former);
-    const planner = findClusterView === undefined ? base : withSimulatedCluster(base, selection, findClusterView(unit));
-    const { plan } = await planSelectedUnit(planner, selection, {});
+    const view = findClusterView?.(unit);
+    const predict = () =>
+      planSelectedUnit(view === undefined ? base : withSimulatedCluster(base, selection, view), selection, {});
+    // No edit changes the base, but an edit can change what is known of its simulated cluster.
+    const simulation = [view?.own?.outcome, view?.own?.gaps, view?.own?.note, view?.mayLackLimitRanges];
+    const request = ["plan", unit.id, former.id, former.declaration?.value, former.deployer?.value, simulation];
+    const { plan } = await (base.keptSessions?.getOrComputeForBase(request, predict) ?? predict());
     return toPlan(
       runUnit(findClusterView === undefined ? plan : settleObjectFailures(plan, await describeDoubt(unit, base))),
     );
