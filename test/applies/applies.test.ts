@@ -11,6 +11,7 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
 import { maskSecret } from "../../shared/masking/maskSecret.ts";
+import { toEarlierVersions } from "../../shared/ownership/model/history.ts";
 import type { Snapshot } from "../../shared/ownership/model/snapshot.ts";
 import { inferApplier } from "../../shared/ownership/owners/appliers/inferApplier.ts";
 import { predict } from "../../shared/ownership/prediction/predict.ts";
@@ -70,7 +71,11 @@ describe.each(readdirSync(root))("%s", (folder) => {
   test("findings", () => {
     const found = mine
       .flatMap(({ document, object }) =>
-        checkSnapshot({ ...snapshot(document, object, answer, as, kind), earlier: () => known, ...duplicates(object) }),
+        checkSnapshot({
+          ...snapshot(document, object, answer, as, kind),
+          earlier: toEarlierVersions(() => known),
+          ...duplicates(object),
+        }),
       )
       .map((finding) => ({ code: finding.code, path: printPath(finding.path) }));
     expect(new Set(found.map((finding) => JSON.stringify(finding)))).toEqual(

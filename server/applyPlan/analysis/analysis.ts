@@ -20,6 +20,7 @@ import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../.
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { createFindingHider } from "../masking/openFiles.ts";
 import { joinSecrets, noSecrets } from "../masking/unitSecrets.ts";
+import { type ObjectToAnalyze, recordQuestions } from "../openFiles/contentStore.ts";
 import { createPerDocumentCache, isComparedWithLive, locateObjects } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../openFiles/unfinished.ts";
@@ -39,6 +40,7 @@ import { summarizeOutcome } from "./objectOutcome.ts";
 import {
   buildSnapshot,
   collectSnapshotFacts,
+  createLookups,
   isSameFacts,
   resolveObjectApplier,
   type SnapshotDependencies,
@@ -123,7 +125,7 @@ interface BuildLookup {
 
 export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, findBuild }: BuildLookup): FileAnalyzer {
   const { graph, documentCache, appliers, openFiles, commits } = sources;
-  const { applySetMode, hidesValues = false, keepsSnapshots = false } = sources.options;
+  const { applySetMode, hidesValues = false, keepsSnapshots = false, contentStore } = sources.options;
   const derivedByDocument = new WeakMap<YamlDocument, DerivedDocument>();
   /** The last logged reason why each object was not checked, to avoid repeating it. */
   const loggedReasons = new LRUCache<string, string>({ max: maxLoggedReasons });
@@ -184,7 +186,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
         before.length === after.length &&
         before.every((objectFacts, objectIndex) => isSameFacts(objectFacts, after[objectIndex])),
     );
-    const rawAnalysis = graph.derived(() => analyzeDocument(file, document, facts.get()));
+    const rawAnalysis = graph.derived(() => getRawAnalysis(file, document, facts.get()));
     const analysis = hidesValues
       ? graph.derived(() => hideAnalysis(rawAnalysis.get(), () => getPublishedSecrets(file).get()))
       : rawAnalysis;
@@ -217,20 +219,39 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     file: OpenFile,
     document: YamlDocument,
     facts: readonly (SnapshotFacts | undefined)[],
-  ): readonly (Snapshot | undefined)[] {
+  ): readonly ObjectToAnalyze[] {
     return listObjects(file, document).map((object, objectIndex) => {
       const objectFacts = facts[objectIndex];
-      return objectFacts && buildSnapshot(sources, object, objectFacts);
+      const { lookups, listQuestions } = recordQuestions(createLookups(sources, object));
+      const snapshot = objectFacts && buildSnapshot(sources, object, objectFacts, lookups);
+      return { snapshot, listQuestions, formattedAges: objectFacts?.formattedAges };
     });
   }
 
-  function analyzeDocument(
+  function getRawAnalysis(
     file: OpenFile,
     document: YamlDocument,
     facts: readonly (SnapshotFacts | undefined)[],
   ): DocumentAnalysis {
-    const { gaps } = document;
-    const objectSnapshots = buildSnapshots(file, document, facts);
+    const objects = buildSnapshots(file, document, facts);
+    const snapshots = objects.map(({ snapshot }) => snapshot);
+    const analyze = (): DocumentAnalysis => analyzeDocument(file, document, facts, snapshots);
+    // The gaps of a half-typed text and the place of a duplicate are in no snapshot.
+    const isShared = contentStore !== undefined && document.gaps === undefined && facts.every((one) => !one?.duplicate);
+    // The copy is this session's own key for its snapshots, also if two of its files have the same document.
+    const analysis = isShared ? { ...contentStore.getOrAnalyze(document.text, objects, analyze) } : analyze();
+    snapshotCache.set(analysis, snapshots);
+    for (const snapshot of snapshots) if (snapshot !== undefined) logNotChecked(file, snapshot);
+    for (const { finding } of analysis.findings) sources.options.onEarlyFinding?.(finding);
+    return analysis;
+  }
+
+  function analyzeDocument(
+    file: OpenFile,
+    { gaps }: YamlDocument,
+    facts: readonly (SnapshotFacts | undefined)[],
+    objectSnapshots: readonly (Snapshot | undefined)[],
+  ): DocumentAnalysis {
     const findings = objectSnapshots.flatMap((snapshot, objectIndex) => {
       if (snapshot === undefined) return [];
       const validFindings = checkSnapshot(snapshot).filter(
@@ -240,8 +261,6 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
         toDocumentFinding(finding, file, objectIndex, facts[objectIndex]?.duplicate),
       );
     });
-    for (const snapshot of objectSnapshots) if (snapshot !== undefined) logNotChecked(file, snapshot);
-    for (const { finding } of findings) sources.options.onEarlyFinding?.(finding);
     const isAbsent = objectSnapshots.every((snapshot) => snapshot?.live.state === "absent");
     const indexesWithErrors = new Set(
       findings.filter(({ finding }) => finding.severity === "error").map(({ objectIndex }) => objectIndex),
@@ -261,9 +280,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
       }),
     );
     const changeIds = objectSnapshots.flatMap((snapshot) => (snapshot === undefined ? [] : listChangeIds(snapshot)));
-    const documentAnalysis = { findings, outcomes, isAbsent, historyRequest, changeIds };
-    snapshotCache.set(documentAnalysis, objectSnapshots);
-    return documentAnalysis;
+    return { findings, outcomes, isAbsent, historyRequest, changeIds };
   }
 
   /** Logs why an object has no prediction, for troubleshooting. */
@@ -286,7 +303,9 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
   function getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[] {
     const { snapshotFacts, rawAnalysis } = getDerivedDocument(file, document);
     return getOrCompute(snapshotCache, rawAnalysis.get(), () =>
-      buildSnapshots(file, documentCache.getDocumentToAnalyze(document), snapshotFacts.get()),
+      buildSnapshots(file, documentCache.getDocumentToAnalyze(document), snapshotFacts.get()).map(
+        ({ snapshot }) => snapshot,
+      ),
     );
   }
 
@@ -429,6 +448,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     bringUpToDate: sources.keepsFresh ? analyzeWithoutHistory : waitForHistory,
     onFileClosed() {
       snapshotCache.clear();
+      contentStore?.clear();
       commits.onFileClosed();
       sources.revisionFacts.onFileClosed();
       sources.evidentControllers.onFileClosed();

@@ -164,7 +164,7 @@ export function simulateEditsCached(snapshot: Snapshot, edits: readonly TextEdit
   if (hasSecretValues(object) || document.objects.length > 1 || document.text.length > maxTextLength)
     return simulateEdits([snapshot], edits)?.[0];
   const text = applyEdits(document.text, edits);
-  const context = [otherInputs, earlier?.(), committed?.(), object.substituted];
+  const context = [otherInputs, earlier?.list(), committed?.(), object.substituted];
   const cachedSimulation = simulationsByText.get(text);
   if (cachedSimulation !== undefined && isDeepStrictEqual(cachedSimulation.context, context))
     return cachedSimulation.snapshotAfterEdits;

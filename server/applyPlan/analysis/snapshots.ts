@@ -6,7 +6,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import { dropUndeclaredFields } from "../../../shared/ownership/consequences/predictWrite.ts";
-import type { CommitHistory } from "../../../shared/ownership/model/history.ts";
+import { type CommitHistory, toEarlierVersions } from "../../../shared/ownership/model/history.ts";
 import { type ReleaseState, withLikelyReleasedManifest } from "../../../shared/ownership/model/releaseState.ts";
 import {
   type Applier,
@@ -36,6 +36,7 @@ import { isLiveDumpWithoutFindings } from "../liveState/dumps.ts";
 import type { LiveAnswerWithObject } from "../liveState/liveAnswers.ts";
 import type { LiveObjectStore, SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";
 import type { SessionSources } from "../liveState/sources.ts";
+import type { SnapshotLookups } from "../openFiles/contentStore.ts";
 import { type DocumentCache, toKindId, toNamespaceId } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { type ApplierResolver, createApplierResolver } from "./appliers.ts";
@@ -338,12 +339,24 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
   );
 }
 
+export function createLookups(
+  { history, commits, commonChanges }: SnapshotDependencies,
+  { file, summary }: LocatedObject,
+): SnapshotLookups {
+  return {
+    earlier: toEarlierVersions(() => history.getEarlierManifests(file, summary)),
+    committed: () => commits.getHistory(file, summary.id),
+    countObjectsWithChange: (changeId) => commonChanges.count(file, changeId),
+  };
+}
+
 export function buildSnapshot(
   sources: SnapshotDependencies,
   { file, yamlDocument, objectIndex, summary }: LocatedObject,
   facts: SnapshotFacts,
+  lookups: SnapshotLookups,
 ): Snapshot | undefined {
-  const { live, kinds, documentCache, history, commits, options } = sources;
+  const { live, kinds, documentCache, options } = sources;
   // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an
   // object's own namespace.
   const namespaceFlag = options.flags && !options.allowsAnyNamespace ? options.settings["cluster.namespace"] : "";
@@ -374,9 +387,7 @@ export function buildSnapshot(
     ...(revisions && { revisions }),
     kind,
     applier,
-    earlier: () => history.getEarlierManifests(file, summary),
-    committed: () => commits.getHistory(file, summary.id),
-    countObjectsWithChange: (changeId) => sources.commonChanges.count(file, changeId),
+    ...lookups,
     appliedRevisions: findAppliedRevisions(facts.config),
     levels,
     ignores,

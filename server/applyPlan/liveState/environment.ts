@@ -1,7 +1,7 @@
 /** What all parts of a session share: its options, the graph, the clock, the open files and cluster access. */
 
 import { createGraph, type GraphInput, type IncrementalGraph } from "../../io/caching/graph.ts";
-import { createDocumentCache, type DocumentCache } from "../openFiles/documentCache.ts";
+import { createDocumentCache, createParseCache, type DocumentCache } from "../openFiles/documentCache.ts";
 import { createOpenFiles, type OpenFiles } from "../openFiles/openFiles.ts";
 import { createTargetResolver, type SessionConfig, type TargetResolver } from "../openFiles/targets.ts";
 import type { SessionOptions } from "../types/session.ts";
@@ -73,6 +73,6 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
     targets,
     clusters: createClusterAccess(options, getSessionConfig),
     openFiles: createOpenFiles(graph, files, targets, options.confirmDataKinds),
-    documentCache: createDocumentCache(graph, keepsFresh, isBatch),
+    documentCache: createDocumentCache(graph, keepsFresh, options.contentStore?.parses ?? createParseCache(isBatch)),
   };
 }

@@ -40,6 +40,9 @@ import {
   updateLastValidParse,
 } from "./unfinished.ts";
 
+/** The most recent parses, by their text. */
+export type ParseCache = LRUCache<string, ManifestDocument>;
+
 export interface DocumentCache {
   /** Parses the document's current text. */
   parse(yamlDocument: YamlDocument): ManifestDocument;
@@ -98,7 +101,7 @@ const deferredParseMinLength = 1024 * 1024;
  * Creates an LRU cache for results computed per YAML document. A batch run passes over all documents several times, so
  * it keeps more small ones.
  */
-export function createPerDocumentCache<K extends object, V extends object>(
+export function createPerDocumentCache<K extends object | string, V extends object>(
   isBatch: boolean,
   getLength: (key: K, value: V) => number,
 ): LRUCache<K, V> {
@@ -109,17 +112,19 @@ export function createPerDocumentCache<K extends object, V extends object>(
   });
 }
 
+/** `isBatch` says whether a batch run is among the sessions that use the cache. */
+export function createParseCache(isBatch: boolean): ParseCache {
+  return createPerDocumentCache(isBatch, (text) => text.length);
+}
+
 /** `recoversFromSyntaxErrors` analyzes the valid remainder of a document with syntax errors, for interactive use. */
 export function createDocumentCache(
   graph: IncrementalGraph,
   recoversFromSyntaxErrors: boolean,
-  isBatch: boolean,
+  parseCache: ParseCache,
 ): DocumentCache {
-  const parseCache = createPerDocumentCache<YamlDocument, ManifestDocument>(isBatch, ({ text }) => text.length);
-
-  function parse(yamlDocument: YamlDocument): ManifestDocument {
-    const { text, printedValue } = yamlDocument;
-    return getOrCompute(parseCache, yamlDocument, () =>
+  function parse({ text, printedValue }: YamlDocument): ManifestDocument {
+    return getOrCompute(parseCache, text, () =>
       mayHoldObject(text)
         ? maskDocumentSecrets(
             printedValue === undefined ? parseDocument(text) : readPrintedDocument(text, printedValue),
@@ -211,10 +216,10 @@ export function createDocumentCache(
     },
     dropParses({ parts }) {
       for (const yamlDocument of parts) {
-        const document = parseCache.peek(yamlDocument);
+        const document = parseCache.peek(yamlDocument.text);
         if (document !== undefined)
           yamlDocument.links = document.objects.map(({ value }) => readManifestLinks(value, true));
-        parseCache.delete(yamlDocument);
+        parseCache.delete(yamlDocument.text);
       }
     },
     onEdit({ parts }) {

@@ -35,6 +35,7 @@ import type {
   StoredReleaseResult,
 } from "../../io/cluster/ports.ts";
 import type { HistoryReader, ResolvedProjectConfig, WorkspaceFiles } from "../../io/files/public.ts";
+import type { ContentStore } from "../openFiles/contentStore.ts";
 import type { FileFix } from "./findings.ts";
 import type { Plan, PredictedUnit } from "./plan.ts";
 import type { PlannedObject, ReadableHelmRelease } from "./plannedObject.ts";
@@ -56,6 +57,8 @@ export interface SourceFile {
 }
 
 export interface SessionOptions {
+  /** The sessions that have this store parse a text once, and analyze it once for the same facts. */
+  readonly contentStore?: ContentStore;
   readonly sharedDryRuns?: SharedDryRuns;
   /**
    * The namespaces that have an object, by its ID. Only a session that has this cache looks for objects outside a guessed

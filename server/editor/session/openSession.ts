@@ -1,5 +1,6 @@
 /** Wires the disk, the catalog, the analysis and the editor's queries together. */
 
+import { createContentStore } from "../../applyPlan/openFiles/public.ts";
 import type { QueryContext } from "../../applyPlan/queries/public.ts";
 import { createUnitSession } from "../../applyPlan/session/session.ts";
 import type { SessionOptions } from "../../applyPlan/types/public.ts";
@@ -58,6 +59,7 @@ export function openSession(options: EditorOptions): Session {
     ...(liveReads && loadCluster && { cluster: () => loadCluster().then(liveReads.observe) }),
     ...(liveReads && { sharedDryRuns: liveReads.dryRuns }),
     ...(options.followsChanges && { sharedNamespaceSearches: new LRUCache({ max: 256, ttl: 60_000 }) }),
+    contentStore: createContentStore(),
     files,
     readKubectlDefaults: createKubercReader(() => ({ env, roots: files.getWorkspaceScope().repositoryRoots })),
     renderings: catalog,

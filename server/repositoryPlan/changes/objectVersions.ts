@@ -9,6 +9,7 @@ import { isLocalToolConfig } from "../../../shared/manifest/couldBeManifest.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import type { ManifestDocument } from "../../../shared/manifest/model.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { isDocumentTooLarge } from "../../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
@@ -16,6 +17,7 @@ import { hasSecretKindLine, maskSecret } from "../../../shared/masking/maskSecre
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
+import type { ContentStore } from "../../applyPlan/openFiles/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { type ApplyUnit, getObjectId, isSyncHook, type ObjectId } from "../../desiredState/deployers/public.ts";
 import { gapCauseByRefusalCode } from "../../desiredState/render/public.ts";
@@ -86,7 +88,7 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
     return selection.inputs.flatMap(({ name, path = name, text }) => {
       const file = toWorkingTreePath(sides.revision, path);
       if (sameFiles.has(file) || tree.files.getRole(path).kind !== "manifest") return [];
-      return getManifestReader(tree.files.index)(text, file);
+      return getManifestReader(tree.files.index)(text, file, tree.contentStore);
     });
   }
 
@@ -162,13 +164,15 @@ export function readWrittenObjects(text: string, file: string): readonly ObjectV
 }
 
 /** Returns a `readWrittenObjects` that parses only the documents that the manifest it read last did not have. */
-function createManifestReader(): typeof readWrittenObjects {
+function createManifestReader(): (text: string, file: string, store?: ContentStore) => readonly ObjectVersion[] {
   let lastFile: string | undefined;
   let versionsByText = new Map<string, readonly ObjectVersion[]>();
-  return (text, file) => {
+  return (text, file, store) => {
     const documentTexts = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
     const known = file === lastFile ? versionsByText : undefined;
-    const readings = documentTexts.map((one) => [one, known?.get(one) ?? readDocumentObjects(one, file)] as const);
+    const readings = documentTexts.map(
+      (one) => [one, known?.get(one) ?? readDocumentObjects(one, file, store)] as const,
+    );
     lastFile = file;
     versionsByText = new Map(readings);
     return readings.flatMap(([, versions]) => versions);
@@ -178,14 +182,21 @@ function createManifestReader(): typeof readWrittenObjects {
 /** The editor's indexes outlive a plan, and its next plan reads the same file with one document changed. */
 const getManifestReader = memoize((_index: object) => createManifestReader());
 
-function readDocumentObjects(text: string, file: string): readonly ObjectVersion[] {
+function readDocumentObjects(text: string, file: string, store: ContentStore | undefined): readonly ObjectVersion[] {
   if (isDocumentTooLarge(text)) return [];
   const isSecret = hasSecretKindLine(text);
-  return readDocumentsAsKubectl(text)
-    .documents.map((value) => toVersion(value, file, isSecret))
+  return (listParsedValues(store?.parses.peek(text)) ?? readDocumentsAsKubectl(text).documents)
+    .map((value) => toVersion(value, file, isSecret))
     .filter(
       ({ key: { apiVersion, kind } }) => apiVersion !== "" && kind !== "" && !isLocalToolConfig(apiVersion, kind),
     );
+}
+
+/** Undefined unless the parse has the text's objects as kubectl reads them: all of them, and unmasked. */
+function listParsedValues(document: ManifestDocument | undefined): readonly Value[] | undefined {
+  if (document?.kind !== "objects" || document.lacks !== undefined || document.hasNestedList) return undefined;
+  const { objects } = document;
+  return objects.some(({ hasMaskedValues }) => hasMaskedValues) ? undefined : objects.map(({ value }) => value);
 }
 
 function hasObjectList({ selection, rendered }: BuiltUnit): boolean {

@@ -87,6 +87,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
     }),
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),
     keptSessions: options.keptSessions,
+    contentStore: options.contentStore,
     readsReleases: options.readsReleases,
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,

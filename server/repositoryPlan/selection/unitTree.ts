@@ -2,6 +2,7 @@
  * The units of one revision, before any is planned: those that the inputs select, and those that they declare in turn.
  */
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import type { ContentStore } from "../../applyPlan/openFiles/public.ts";
 import type { InputFileText } from "../../applyPlan/types/public.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
@@ -11,6 +12,8 @@ import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
 export interface UnitTree extends Planner {
+  /** See `SessionOptions.contentStore`. */
+  readonly contentStore: ContentStore | undefined;
   /** The units by ID. Child units are added as rendering discovers them. */
   readonly selections: Map<string, UnitSelection>;
   readonly inputs: readonly InputFileText[];

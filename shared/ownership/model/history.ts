@@ -3,6 +3,18 @@
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import type { Value } from "../../fieldpath/value.ts";
 
+/** An object's manifests in the editor's earlier texts. */
+export interface EarlierVersions {
+  /** Oldest first. */
+  list(): readonly Value[];
+  /** Prefer this to `list`: sessions with different texts can share a result that depends only on this answer. */
+  some(test: (manifest: Value) => boolean): boolean;
+}
+
+export function toEarlierVersions(list: () => readonly Value[]): EarlierVersions {
+  return { list, some: (test) => list().some(test) };
+}
+
 export interface HistoryCommit {
   readonly id: string;
   /**

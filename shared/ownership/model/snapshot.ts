@@ -12,7 +12,7 @@ import type { PodPolicies } from "./admission.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
 import type { ApplierConfidence } from "./confidence.ts";
 import type { Severity } from "./finding.ts";
-import type { AppliedRevisions, CommitHistory, LastFill, WorkloadRevision } from "./history.ts";
+import type { AppliedRevisions, CommitHistory, EarlierVersions, LastFill, WorkloadRevision } from "./history.ts";
 import type { NextStep } from "./nextStep.ts";
 import type { ReleaseState } from "./releaseState.ts";
 import type { RenderFacts } from "./renderFacts.ts";
@@ -70,7 +70,7 @@ export interface Snapshot {
   /** The keys and variables that a saved live object hides. It has the manifest's values for them. */
   readonly unsavedValueNames?: readonly string[];
   /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
-  readonly earlier?: () => readonly Value[];
+  readonly earlier?: EarlierVersions;
   /**
    * The object's history in Git. Read only for files and units with a finding that depends on the last applied version.
    */

@@ -20,7 +20,7 @@ import { renameStringDataToData } from "../model/stringData.ts";
 import { isMetadataAddedByManager } from "../owners/deployers.ts";
 import { forcesConflicts } from "../owners/managers.ts";
 import { findAppliersManagedFieldsEntry } from "../owners/owners.ts";
-import { listKnownValues } from "./history/earlierVersions.ts";
+import { someKnownValue } from "./history/earlierVersions.ts";
 
 /**
  * Lists the leaf fields that a manager owns but the manifest lacks. Empty maps are excluded, because deployers write
@@ -116,7 +116,7 @@ function createExternalFieldFilter({ rendered, applier, object }: Snapshot): (pa
 
 /** Whether any known version of the user's files had the field. */
 export function wasEverWritten(snapshot: Snapshot, path: FieldPath): boolean {
-  return listKnownValues(snapshot, path).some((value) => value !== null);
+  return someKnownValue(snapshot, path, (value) => value !== null);
 }
 
 /** Whether the manifest alone decides the result: it is the object's only one, or the last of equal copies. */

@@ -28,7 +28,7 @@ import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } fr
 import { findNotationDifferences } from "../model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
 import { isEntryOfApplier, listOwnersAtOrBelow } from "../owners/owners.ts";
-import { listKnownValues } from "./history/earlierVersions.ts";
+import { listKnownValues, someKnownValue } from "./history/earlierVersions.ts";
 import { findUnknownInputAffecting } from "./unknownInputs.ts";
 
 /**
@@ -126,7 +126,8 @@ function mayHoldFilledText(snapshot: Snapshot, write: FieldValueWrite): boolean 
 
 function hasOrHadPlaceholder(snapshot: Snapshot, path: FieldPath): boolean {
   return (
-    mayHavePlaceholder(snapshot.object) || [...collectLines(listKnownValues(snapshot, path))].some(containsVariable)
+    mayHavePlaceholder(snapshot.object) ||
+    someKnownValue(snapshot, path, (value) => [...collectLines(value)].some(containsVariable))
   );
 }
 

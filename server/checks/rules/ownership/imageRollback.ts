@@ -7,7 +7,7 @@ import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapsh
 import { forcesConflicts } from "../../../../shared/ownership/owners/managers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
-import { listKnownValues } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
+import { someKnownValue } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { isEditedByUser } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import { findRowsOf, predictStoredResult } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
@@ -83,7 +83,9 @@ function mayBeSetByPipeline(snapshot: Snapshot, path: FieldPath, runningImage: s
     (policy !== undefined && !policy.isCommand) || (applier.decided && forcesConflicts(applier.manager, "server-side"));
   // Skip a partial manifest, whose image is usually set by an overlay, and an image that the file had earlier, since
   // the user then rolled back on purpose.
-  return !isReconciler && !isPartialManifest(snapshot) && !listKnownValues(snapshot, path).includes(runningImage);
+  return (
+    !isReconciler && !isPartialManifest(snapshot) && !someKnownValue(snapshot, path, (image) => image === runningImage)
+  );
 }
 
 function changesOnlyTag(running: string, applied: string): boolean {

@@ -60,14 +60,22 @@ const findAppliedVersions = memoizeByHistory((snapshot): AppliedVersions => {
       : findAppliedCommits(snapshot, history);
   if (found.candidates.length > 0) return found;
   // Without Git, the editor's texts still show what the user has edited. They come oldest first.
-  const texts = snapshot.earlier?.() ?? [];
+  const texts = snapshot.earlier?.list() ?? [];
   const unedited = texts.length > 1 ? (texts.find((text) => fitsLastWrite(snapshot, text)) ?? texts[0]) : texts[0];
   return unedited === undefined ? found : { ...found, candidates: [unedited] };
 });
 
-function listKnownVersions({ committed, earlier, appliedRevisions }: Snapshot): readonly Value[] {
+function listKnownVersions(snapshot: Snapshot): readonly Value[] {
+  return [...(snapshot.earlier?.list() ?? []).filter(isMap).reverse(), ...listCommittedVersions(snapshot)];
+}
+
+/** Whether any of `Base.knownVersions` passes the test. */
+export function someKnownVersion(snapshot: Snapshot, test: (manifest: Value) => boolean): boolean {
+  return listCommittedVersions(snapshot).some(test) || snapshot.earlier?.some(test) === true;
+}
+
+function listCommittedVersions({ committed, appliedRevisions }: Snapshot): readonly Value[] {
   const history = committed?.();
   const commitIds = [...(history?.commits.map(({ id }) => id) ?? []), ...(appliedRevisions?.commitIds ?? [])];
-  const editorVersions = (earlier?.() ?? []).toReversed();
-  return [...editorVersions, ...commitIds.map((id) => history?.findVersion(id)?.manifest)].filter(isMap);
+  return commitIds.map((id) => history?.findVersion(id)?.manifest).filter(isMap);
 }

@@ -10,7 +10,7 @@ import type { Value } from "../../../fieldpath/value.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
-import { findBase } from "./base.ts";
+import { findBase, someKnownVersion } from "./base.ts";
 
 /** A field's value in any version of the object, or null. A Secret's key is found in `data` and `stringData` alike. */
 export function readStoredValue({ object, kind }: Snapshot, manifest: Value, path: FieldPath): Value {
@@ -23,6 +23,11 @@ export function readStoredValue({ object, kind }: Snapshot, manifest: Value, pat
 /** The field's values in the editor's earlier texts, and in all commits that have been read, newest first. */
 export function listKnownValues(snapshot: Snapshot, path: FieldPath): readonly Value[] {
   return findBase(snapshot).knownVersions.map((manifest) => readStoredValue(snapshot, manifest, path));
+}
+
+/** Whether any of `listKnownValues` passes the test. */
+export function someKnownValue(snapshot: Snapshot, path: FieldPath, test: (value: Value) => boolean): boolean {
+  return someKnownVersion(snapshot, (manifest) => test(readStoredValue(snapshot, manifest, path)));
 }
 
 /** The field's values in the versions that the files had at the last write. Empty if Git does not show those. */

@@ -34,7 +34,13 @@ import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
 import { listOtherHolders } from "../otherHolders.ts";
 import { isInPodTemplate } from "./appliedRevision.ts";
 import { findBase } from "./base.ts";
-import { listKnownValues, listReplacedValues, listValuesAtLastWrite, readStoredValue } from "./earlierVersions.ts";
+import {
+  listKnownValues,
+  listReplacedValues,
+  listValuesAtLastWrite,
+  readStoredValue,
+  someKnownValue,
+} from "./earlierVersions.ts";
 import { findFormerItemPath } from "./formerKeys.ts";
 import { findLastWrite, hasNeverApplied, isSentAsWritten } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
@@ -175,7 +181,7 @@ function findRemovalAtPath(snapshot: Snapshot, path: FieldPath): Removal | undef
   const recorded = findRecordedBase(snapshot, path);
   if (recorded !== undefined && isSet(snapshot, path, recorded.value)) return "pending";
   if (wasSentUnderOldEntry(snapshot, path)) return "unknown";
-  if (!listKnownValues(snapshot, path).some((value) => isSet(snapshot, path, value))) return undefined;
+  if (!someKnownValue(snapshot, path, (value) => isSet(snapshot, path, value))) return undefined;
   if (hasReleasedSharedValue(snapshot, path)) return "applied";
   const values = listPossibleBases(snapshot, path);
   return values.length > 0 && values.every((value) => value === null) ? "applied" : "unknown";
@@ -183,12 +189,12 @@ function findRemovalAtPath(snapshot: Snapshot, path: FieldPath): Removal | undef
 
 /** Whether another manager applies the value that the files last had. The applier would share it if it still sent it. */
 function hasReleasedSharedValue(snapshot: Snapshot, path: FieldPath): boolean {
-  const lastWritten = listKnownValues(snapshot, path).find((value) => value !== null) ?? null;
-  return (
+  const mayBeShared =
     findAppliersManagedFieldsEntry(snapshot)?.operation === "Apply" &&
-    listValueOwners(snapshot, path).some(({ operation }) => operation === "Apply") &&
-    isLostThoughUnchanged(snapshot, path, lastWritten)
-  );
+    listValueOwners(snapshot, path).some(({ operation }) => operation === "Apply");
+  if (!mayBeShared) return false;
+  const lastWritten = listKnownValues(snapshot, path).find((value) => value !== null) ?? null;
+  return isLostThoughUnchanged(snapshot, path, lastWritten);
 }
 
 /** Whether a server-side applier still shares the field through the entry of its earlier method or name. */
@@ -284,7 +290,7 @@ export function isRecordedInRelease(snapshot: Snapshot, path: FieldPath, value: 
 
 /** Whether any known earlier version of the user's files had this value. */
 export function wasInFiles(snapshot: Snapshot, path: FieldPath, value: Value): boolean {
-  return listKnownValues(snapshot, path).some((known) => isSameValue(snapshot, path, known, value));
+  return someKnownValue(snapshot, path, (known) => isSameValue(snapshot, path, known, value));
 }
 
 function isOnlyAppliers(snapshot: Snapshot, path: FieldPath): boolean {

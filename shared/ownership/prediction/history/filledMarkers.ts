@@ -34,7 +34,7 @@ import type { LastFill } from "../../model/history.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { findAppliersManagedFieldsEntry } from "../../owners/owners.ts";
 import { findBase } from "./base.ts";
-import { listKnownValues, listValuesAtLastWrite } from "./earlierVersions.ts";
+import { listValuesAtLastWrite, someKnownValue } from "./earlierVersions.ts";
 
 export interface FilledMarkers extends Pick<LastFill, "manifest"> {
   /** What each line or list item with a marker has become. It may be secret, and is not for output. */
@@ -161,6 +161,6 @@ function isMarker(snapshot: Snapshot, path: FieldPath, replacement: DifferingRun
   if (snapshot.policy?.release !== undefined || isExpandedByKubernetes(snapshot, replacement.written)) return false;
   const hadAppliedText = (value: Value): boolean =>
     String(value) === replacement.applied || someString(value, (text) => text.includes(replacement.applied));
-  const isEdit = listKnownValues(snapshot, path).some((value) => !hasMarker(value) && hadAppliedText(value));
+  const isEdit = someKnownValue(snapshot, path, (value) => !hasMarker(value) && hadAppliedText(value));
   return !isEdit && (isFilledMarker(replacement) || isNoText);
 }

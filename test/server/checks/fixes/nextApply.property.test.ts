@@ -23,6 +23,7 @@ import { isList, isMap, type Value, type ValueList } from "../../../../shared/fi
 import type { Offer } from "../../../../shared/intents.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { toEarlierVersions } from "../../../../shared/ownership/model/history.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findAtomicAncestor } from "../../../../shared/ownership/owners/owners.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
@@ -111,7 +112,7 @@ function edit(snapshot: Snapshot, path: FieldPath, value: Value, base: "earlier"
   fc.pre(edits !== undefined);
   const before = snapshot.object.value;
   const evidence = {
-    earlier: { earlier: () => [before] },
+    earlier: { earlier: toEarlierVersions(() => [before]) },
     committed: { committed: shallowHistoryOf([before]) },
     released: { release: { state: "contains", manifest: before } as const },
   };

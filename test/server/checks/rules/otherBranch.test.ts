@@ -3,6 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { requestHistory } from "../../../../server/applyPlan/analysis/historyRequests.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
+import { toEarlierVersions } from "../../../../shared/ownership/model/history.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { historyOf } from "../../../support/commitHistory.ts";
 import { now } from "../../../support/snapshots.ts";
@@ -26,7 +27,7 @@ describe.each([
 
   test("undoes it although the editor has shown the other branch's text", () => {
     const snapshot = withCommits(readWith("a: old"), settings("a: old"));
-    expect(check({ ...snapshot, earlier: () => [toManifest("a: fix")] })).toEqual([warning]);
+    expect(check({ ...snapshot, earlier: toEarlierVersions(() => [toManifest("a: fix")]) })).toEqual([warning]);
   });
 
   test("undoes it although the tool reports the other branch's commit", () => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { knownFromEvidence } from "../../../../shared/ownership/model/confidence.ts";
+import { toEarlierVersions } from "../../../../shared/ownership/model/history.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { applier } from "../../../support/snapshots.ts";
@@ -185,7 +186,7 @@ data:
       return checkSnapshot({
         ...snapshot,
         applier: applier("ci", { confidence: knownFromEvidence }),
-        earlier: () => known,
+        earlier: toEarlierVersions(() => known),
       }).map(({ verdict }) => verdict);
     });
 

@@ -43,6 +43,42 @@ test.each([
   expect(await countCalls("analyzeDocument", () => type(103))).toBeLessThan(names.length / 2);
 });
 
+test("a keystroke and the plan that follows it parse and analyze an object with a conflict once", async () => {
+  const cluster = startWatchedCluster();
+  cluster.apply(printAll("100"));
+  cluster.write("web0", "kubectl-edit", ({ spec }) => Object.assign(spec, { replicas: 5 }));
+  const repository = repositoryWith({ "README.md": "" });
+  repository.write("all.yaml", printAll("100"));
+  repository.commit("2020-01-01T00:00:00Z");
+  const workspace = await editRepository(repository, cluster.wireOptions);
+  let tag = 100;
+  async function type(): Promise<void> {
+    await workspace.type("all.yaml", `web:${tag}`, `web:${++tag}`);
+    await workspace.editor.diagnostics(workspace.uriOf("all.yaml"));
+    await workspace.viewWith("shop/web0");
+  }
+  await type();
+  await type();
+  expect(await countCalls("parseDocumentTrees", type)).toBe(1);
+  expect(await countCalls("analyzeDocument", type)).toBe(1);
+  expect(await workspace.getSquiggles("all.yaml")).toEqual([expect.stringContaining("changed replicas to 5")]);
+});
+
+test("without a cluster, an old error does not make each pause plan the base again", async () => {
+  const invalid = manifest.replace("replicas: 3", "replicas: many");
+  const workspace = await editRepository(repositoryWith({ "all.yaml": `${printAll("100")}---\n${invalid}` }));
+  let tag = 100;
+  async function type(): Promise<void> {
+    await workspace.type("all.yaml", `web:${tag}`, `web:${++tag}`);
+    await workspace.getSquiggles("all.yaml");
+    await workspace.viewWith("update shop/web0");
+  }
+  expect(await countCalls("planFormerUnit", type)).toBeGreaterThan(0);
+  await type();
+  // The open file has no live object, and the plan has a simulated one, so each needs its own analysis.
+  expect(await countCalls("analyzeDocument", type)).toBe(2);
+});
+
 test("after a pause, the plan keeps its objects only if the cluster has not changed", async () => {
   vi.useFakeTimers({ toFake: ["Date"] });
   onTestFinished(() => void vi.useRealTimers());
