@@ -14,7 +14,6 @@ export function registerSample({ extensionUri, globalStorageUri }: vscode.Extens
   // open as a virtual workspace, where this extension is disabled.
   const sampleFolder = vscode.Uri.file(vscode.Uri.joinPath(globalStorageUri, "sample").fsPath);
   const isSampleOpen = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath === sampleFolder.fsPath;
-  if (isSampleOpen) completeWalkthroughStep("sample");
   // A window that was just opened for the sample has no tabs yet.
   const isNewWindow = isSampleOpen && vscode.window.tabGroups.all.every(({ tabs }) => tabs.length === 0);
   const firstShowing = isNewWindow ? showSampleFile(sampleFolder) : undefined;
@@ -43,6 +42,8 @@ async function showSampleFile(sampleFolder: vscode.Uri): Promise<void> {
     { category: walkthroughId, step: "why" },
     true,
   );
+  // The walkthrough hears of a context key only if it is set after the walkthrough has loaded.
+  completeWalkthroughStep("sample");
   await vscode.commands.executeCommand("workbench.action.closeSidebar");
   await vscode.commands.executeCommand("vscode.setEditorLayout", {
     orientation: 0,

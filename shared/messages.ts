@@ -171,6 +171,7 @@ export type ProjectConfigEditsResponse = readonly (TextRange & { readonly newTex
 
 /** How some files are deployed, with the keys of `.field-ownership.yaml`. It has no way to name a cluster. */
 export interface DeploymentChoice {
+  readonly overlay?: string;
   readonly release?: string;
   readonly namespace?: string;
   readonly chart?: string;

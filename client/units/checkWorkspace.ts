@@ -18,8 +18,14 @@ export async function findWorkspaceFiles(token: vscode.CancellationToken): Promi
   return files.map(String).sort();
 }
 
-/** Checks the workspace and returns a summary text. `onPlanned` is called as units are planned. */
-export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): Promise<string> {
+export interface CheckSummary {
+  readonly counts: string;
+  /** Follows the counts if files were left out, and is empty otherwise. */
+  readonly remark: string;
+}
+
+/** `onPlanned` is called as units are planned. Undefined if the check was cancelled before it started. */
+export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): Promise<CheckSummary | undefined> {
   const options = {
     location: vscode.ProgressLocation.Notification,
     title: "Checking the workspace",
@@ -35,9 +41,9 @@ export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): 
     });
     try {
       const files = await findWorkspaceFiles(token);
-      if (token.isCancellationRequested) return "cancelled";
-      const summary = await host.request(checkWorkspaceRequest, { uris: files }, token);
-      return files.length < maxFiles ? summary : `${summary}. Only the first ${maxFiles} files were read`;
+      if (token.isCancellationRequested) return undefined;
+      const counts = await host.request(checkWorkspaceRequest, { uris: files }, token);
+      return { counts, remark: files.length < maxFiles ? "" : `. Only the first ${maxFiles} files were read` };
     } finally {
       subscription.dispose();
     }

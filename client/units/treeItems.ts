@@ -25,6 +25,7 @@ const noteIcons: Readonly<Record<NonNullable<OwnershipTreeNode["icon"]>, readonl
   checking: ["loading~spin", "descriptionForeground"],
   connect: ["plug", "textLink.foreground"],
   files: ["files", "descriptionForeground"],
+  old: ["history", "descriptionForeground"],
   run: ["play", "textLink.foreground"],
 };
 

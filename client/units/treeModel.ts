@@ -121,6 +121,7 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
       reload();
     },
     setCheckSummary(summary) {
+      if (summary === checkSummary) return;
       checkSummary = summary;
       reload();
     },

@@ -9,6 +9,7 @@ import {
   checkWorkspaceRequest,
   type OpenFilesParams,
   type OwnershipTreeNode,
+  unitCountsRequest,
   unitProblemsRequest,
 } from "../../shared/protocol/units.ts";
 import { debounce } from "../debounce.ts";
@@ -22,6 +23,12 @@ import { createTreeModel, type TreeModel } from "./treeModel.ts";
 
 const debounceMs = 300;
 
+interface WorkspaceCheck {
+  isRunning: boolean;
+  /** Words the heading of the finished check. */
+  formatHeading?: (counts: string) => string;
+}
+
 export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveObjects: LiveObjectViewer): TreeModel {
   const diagnosticCollection = host.register(vscode.languages.createDiagnosticCollection("field-ownership-units"));
   const listOpenFiles = (): OpenFilesParams => ({
@@ -29,7 +36,7 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
     previewed: previews.list().map(({ target }) => target.uri),
   });
   /** Identifies the check whose results are shown or awaited. */
-  let workspaceCheck: { isRunning: boolean } | undefined;
+  let workspaceCheck: WorkspaceCheck | undefined;
 
   const model = createTreeModel(host, listOpenFiles);
 
@@ -39,6 +46,9 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
     const unitProblems = await host.request(unitProblemsRequest, listOpenFiles());
     if (isCurrent()) showProblems(diagnosticCollection, unitProblems);
     await model.update();
+    const check = workspaceCheck;
+    const counts = check?.formatHeading && (await host.request(unitCountsRequest, listOpenFiles()));
+    if (counts && isCurrent() && check === workspaceCheck) showCheckSummary(check?.formatHeading?.(counts));
   }
   const debouncedRefresh = debounce(host, debounceMs, refresh);
 
@@ -65,15 +75,17 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
 
   async function runWorkspaceCheck(): Promise<void> {
     if (workspaceCheck?.isRunning) return;
-    const startedCheck = { isRunning: true };
+    const startedCheck: WorkspaceCheck = { isRunning: true };
     workspaceCheck = startedCheck;
     try {
       showCheckSummary("checking…");
       await showUnits();
       const summary = await checkWorkspace(host, debouncedRefresh.schedule);
       const time = new Date().toLocaleTimeString([], { timeStyle: "short" });
-      // The rows below follow later edits, and the summary does not. Its time comes first, where no narrow view cuts it.
-      if (workspaceCheck === startedCheck) showCheckSummary(`as of ${time}: ${summary}`);
+      // The rows of closed files are from that time, which comes first, where no narrow view cuts it.
+      if (summary) startedCheck.formatHeading = (counts) => `as of ${time}: ${counts}${summary.remark}`;
+      if (workspaceCheck === startedCheck)
+        showCheckSummary(summary ? startedCheck.formatHeading?.(summary.counts) : "cancelled");
     } catch (error) {
       if (workspaceCheck === startedCheck) showCheckSummary("not checked");
       throw error;

@@ -6,15 +6,9 @@ export const maxLineLength = 80;
 
 /** Leaves out the last words of a text that is too long, so that no name is cut unless it fills the line. */
 export function fitWords(text: string, maxLength: number = maxLineLength): string {
-  return wrapWords(text, maxLength)[0];
-}
-
-/** Splits a text that is too long into the words that fit, which end with "…", and the rest. */
-export function wrapWords(text: string, maxLength: number): readonly [string, string?] {
-  if (text.length <= maxLength) return [text];
+  if (text.length <= maxLength) return text;
   const wordEnd = text.lastIndexOf(" ", maxLength - 1);
-  const end = wordEnd > 0 ? wordEnd : maxLength - 1;
-  return [`${text.slice(0, end).replace(/(?: ·|[,:])$/, "")}…`, text.slice(end).trimStart()];
+  return `${text.slice(0, wordEnd > 0 ? wordEnd : maxLength - 1).replace(/(?: ·|[,:])$/, "")}…`;
 }
 
 /** The tooltip of a status that is cut starts with its whole text. */

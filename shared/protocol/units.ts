@@ -48,7 +48,7 @@ export interface OwnershipTreeNode {
   readonly tooltip?: string;
   readonly outcome?: "fail" | "create" | "update" | "replace" | "delete" | "unchanged" | "notChecked" | "outOfScope";
   /** The icon of a node without an outcome. */
-  readonly icon?: "warning" | "checking" | "connect" | "run" | "files";
+  readonly icon?: "warning" | "checking" | "connect" | "run" | "files" | "old";
   /** What a click does, in place of revealing `source`. */
   readonly runs?: "preview" | "connect" | "refresh" | "chooseBase" | "download" | "checkWorkspace";
   readonly source?: FileLocation;
@@ -83,6 +83,9 @@ export interface ApplyUnitDiagnostic extends FileLocation {
 /** Plans all units that these files belong to, replacing the last check. Returns a summary. */
 export const checkWorkspaceRequest: RequestType<{ readonly uris: readonly string[] }, string> =
   "fieldOwnership/checkWorkspace";
+
+/** Counts the objects in the rows of `applyUnitTreeRequest`. Null if the last check ended early. */
+export const unitCountsRequest: RequestType<OpenFilesParams, string | null> = "fieldOwnership/unitCounts";
 
 export const checkProgressNotification: NotificationType<WorkspaceCheckProgress> = "fieldOwnership/checkProgress";
 

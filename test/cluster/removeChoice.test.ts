@@ -167,7 +167,7 @@ test.each(shapes)("Remove is offered exactly where it works: %s", async (shape) 
       const actions = await editor.fixes(uri, { start: caret, end: caret }, []);
       const context = JSON.stringify({ draw, caret, titles: actions.map(({ title }) => title) }) + text;
       const [removal, second] = actions.filter(
-        ({ data, title }) => data?.intent === "leave" && title.match(/^Remove (\S+)/)?.[1]?.includes(name),
+        ({ data, title }) => data?.intent === "leave" && title.match(/^(?:Can't r|R)emove (\S+)/)?.[1]?.includes(name),
       );
       expect(second, context).toBeUndefined();
       expect(removal, context).toBeDefined();

@@ -13,7 +13,7 @@ import {
   targetClusterRequest,
   toReleaseIdentity,
 } from "../../shared/messages.ts";
-import { editRepository, joinWrappedLenses } from "../support/changes.ts";
+import { editRepository } from "../support/changes.ts";
 import { folderWith } from "../support/folder.ts";
 import { acceptProposal } from "../support/proposals.ts";
 import { createReplicatedChart, printDeployment } from "../support/replicatedChart.ts";
@@ -45,7 +45,7 @@ function setUp(files: Record<string, string>) {
         ...edited,
         accept: () => acceptProposal(edited, name),
         expectLens: (text: string) =>
-          expect.poll(async () => joinWrappedLenses(await edited.getLenses(name)).join("\n"), patience).toContain(text),
+          expect.poll(async () => (await edited.getLenses(name)).join("\n"), patience).toContain(text),
         expectStatus: (text: string) =>
           expect.poll(() => edited.editor.statuses.get(edited.uriOf(name))?.text, patience).toContain(text),
         expectSquiggle: (text: string) =>
@@ -148,10 +148,11 @@ describe("a chart's only release", () => {
     await helm("install portal asked-shop -f asked-shop/values-prod.yaml -n asked-shop --create-namespace");
     const edited = await open("asked-shop/templates/app.yaml");
     await edited.expectLens("This chart runs as release portal in asked-shop, with values-prod.yaml");
-    await edited.expectLens("Upgrade of portal (only release): no change");
+    await edited.expectStatus("no change");
     expect(await edited.getSquiggles("asked-shop/templates/app.yaml")).toEqual([]);
     expect(await edited.accept()).toContain("values: asked-shop/values-prod.yaml");
-    await edited.expectLens("Upgrade of portal: no change");
+    await expect.poll(() => edited.getLenses("asked-shop/templates/app.yaml"), patience).toEqual([]);
+    await edited.expectStatus("no change");
   });
 
   test("has its stored values in the plan of the changes too", async () => {
@@ -265,7 +266,7 @@ describe("a values file that no readable command names", () => {
     await edited.open("envs/unused.yaml");
     expect(await edited.getLenses("envs/unused.yaml")).toEqual([]);
     expect(await edited.accept()).toContain("values: envs/green.yaml");
-    await edited.expectLens("no change");
+    await edited.expectStatus("no change");
   });
 
   test("leaves unknown what the deploy has set besides", async () => {
@@ -342,7 +343,7 @@ describe("a values file without its chart", () => {
     const edited = await open("prod.yaml");
     await edited.expectLens("These values match");
     await edited.accept();
-    await edited.expectLens("no change");
+    await edited.expectStatus("no change");
     await upgrade("--reuse-values --set added=hunter2");
     expect(await edited.viewWith("drop the stored value added")).not.toContain("hunter2");
     await edited.type("prod.yaml", "tag: asked-next\n", "");

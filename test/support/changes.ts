@@ -48,16 +48,6 @@ export interface EditedRepository extends Omit<Repository, "root"> {
   getProblems(): Promise<string[]>;
 }
 
-/** Joins each verdict that continues in a second row, in lenses as `getLenses` prints them. */
-export function joinWrappedLenses(lenses: readonly string[]): readonly string[] {
-  return lenses.length === 0
-    ? []
-    : lenses
-        .join("\n")
-        .replaceAll(/…\n\d+: …/g, " ")
-        .split("\n");
-}
-
 function printNodes(nodes: readonly OwnershipTreeNode[], indent = ""): string[] {
   return nodes.flatMap(({ label, description, outcome, kind, children = [] }) => [
     `${indent}${kind === "object" ? `${outcome} ` : ""}${label}${description && ` (${description})`}`,

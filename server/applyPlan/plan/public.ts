@@ -51,7 +51,7 @@ export {
   type SentObject,
   willUnitFail,
 } from "./summary.ts";
-export { createSyntaxFinding, locateSyntaxError } from "./syntaxErrors.ts";
+export { createRefusalFinding, createSyntaxFinding, locateSyntaxError } from "./syntaxErrors.ts";
 export { isCertainFailure, isDeferred, isUncertain, markUnknown } from "./timing.ts";
 export { toPlan } from "./toPlan.ts";
 export { describeUnansweredList } from "./unansweredList.ts";

@@ -1,7 +1,8 @@
-/** A document that does not parse, as a failure of the apply. */
+/** A document that does not parse or is no valid object, as a failure of the apply. */
 
 import type { ManifestDocument, Range } from "../../../shared/manifest/model.ts";
 import { buildFails } from "../../checks/rules/public.ts";
+import type { SourceLocation } from "../../desiredState/deployers/public.ts";
 import { withoutPositions } from "../builds/buildFailures.ts";
 import { createUnitFinding } from "../builds/unitFindings.ts";
 import type { UnitFinding } from "../types/findings.ts";
@@ -39,4 +40,17 @@ export function createSyntaxFinding(
     advice: "Correct its syntax",
   } as const;
   return createUnitFinding({ rule: buildFails, file, range, ...statement }, { levels: {}, ignores: [] });
+}
+
+/** Reports a document that kubectl refuses, at its first line. `text` is that of the whole file. */
+export function createRefusalFinding(
+  { file, range }: SourceLocation,
+  text: string,
+  statement: { readonly detail: string; readonly advice: string | undefined },
+  config: Parameters<typeof createUnitFinding>[1],
+): UnitFinding | undefined {
+  const { index = 0, 0: firstLine = "" } = /^(?!---)[^\s#].*/m.exec(text.slice(range.start, range.end)) ?? {};
+  const start = range.start + index;
+  const line = { start, end: start + firstLine.length };
+  return createUnitFinding({ rule: buildFails, verdict: "fails", ...statement, file, range: line }, config, text);
 }

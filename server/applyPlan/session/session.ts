@@ -336,6 +336,7 @@ function createWaits(parts: SessionParts): Waits {
       return "connected" in target && target.connected;
     },
     async whenFilesAreRead() {
+      if (refresher.isRenderScheduled()) refresher.renderNow();
       await refresher.whenIdle();
       if (!disk.index.hasCompletedFirstScan()) await crds.whenScansFinish();
       await refresher.whenIdle();

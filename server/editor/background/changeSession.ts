@@ -126,7 +126,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     )
       return markedFindings;
     const obstacle = await store.findSyntaxObstacle(uri, followed.file);
-    return obstacle?.kind === "syntax" ? [obstacle.finding, ...markedFindings] : markedFindings;
+    return obstacle?.kind === "syntax" ? [...obstacle.findings, ...markedFindings] : markedFindings;
   }
 
   async function getDiagnostics(uri: string): Promise<readonly FileFinding[]> {

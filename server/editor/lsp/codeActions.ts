@@ -39,7 +39,7 @@ export function handleCodeActions(context: LspHandlerContext): void {
     if (clientAbilities.isOwnExtension)
       return [
         {
-          title: `${title}…`,
+          title: removal.isExportedLiveObject ? `${title}, and choose what stays…` : `${title}…`,
           kind,
           data: removeUnownedData,
           command: { title, command: reviewCommand, arguments: [scope] },
@@ -71,6 +71,9 @@ export function handleCodeActions(context: LspHandlerContext): void {
     onRefusal: FixRefusalHandler,
   ): Promise<CodeAction[]> {
     const { uri } = document;
+    // Other editors get the choices as edits, and those need the rendering of the latest text.
+    if (!clientAbilities.isOwnExtension && params.context.triggerKind !== CodeActionTriggerKind.Automatic)
+      await session.whenFilesAreRead();
     const range = fromProtocolRange(document, params.range);
     const findingsAtCaret = selectFindingsAt(document, await session.getDiagnostics(uri), range);
     const keyRanges = findingsAtCaret.map((finding) => finding.range).filter((key) => !rangesTouch(key, range));

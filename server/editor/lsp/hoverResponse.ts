@@ -45,9 +45,15 @@ export async function answerHover(
     : [...squiggled, ...hovered].flatMap(formatAdvice);
   const offers = client.isOwnExtension ? listHoverCommands(uri, hovered, contestedFields) : [];
   const location = { uri, position: document.positionAt(place.start) };
-  const links = isTrusted
-    ? formatHoverLinks(hover, location, client.isOwnExtension, offers, client.getRuleDocsUrl("controlled-object"))
-    : undefined;
+  // An untrusted workspace gets only the choices, whose lens the hover covers.
+  const linked = isTrusted ? hover : { actions: [], fixes: [] };
+  const links = formatHoverLinks(
+    linked,
+    location,
+    client.isOwnExtension,
+    offers,
+    client.getRuleDocsUrl("controlled-object"),
+  );
   const question = formatQuestion(hover, uri, isTrusted && client.isOwnExtension);
   const [finding] = hovered;
   // The hover of a rendered field does not know whether the cursor is on its squiggle or on its value.

@@ -2,12 +2,12 @@
  * Places the rows of lenses in a document. VS Code joins all lenses of a line, so a verdict above a contested line would
  * push that field's choices out of the window, as would a long verdict the next one.
  *
- * Invariants: no line has both a verdict and a field's choices, and a row fits an editor of 80 columns.
+ * Invariants: no line has both a verdict and a field's choices, and a row with choices fits an editor of 80 columns.
  */
 
 import type { CodeLens, Command, Position } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { fitWords, maxLineLength, wrapWords } from "../../../shared/protocol/fitText.ts";
+import { fitWords, maxLineLength } from "../../../shared/protocol/fitText.ts";
 
 export interface LensCommand extends Command {
   readonly icon?: "error" | "warning" | "lightbulb" | undefined;
@@ -26,30 +26,44 @@ const separatorLength = " | ".length;
 const minHeadingLength = 24;
 
 const iconLength = 2;
+const verdictSeparator = " · ";
+/** A short remark, such as "not saved", stays with the verdict before it. */
+const verdictBoundary = / · (?=[^·]{16})/;
 
 export function measureRow(commands: readonly LensCommand[]): number {
   const measure = ({ title, icon }: LensCommand): number => title.length + (icon === undefined ? 0 : iconLength);
   return commands.reduce((length, command) => length + measure(command) + separatorLength, -separatorLength);
 }
 
-/** Continues a long verdict in a second row, which `placeRows` moves to a free line. That row has the steps. */
+/**
+ * Moves the last verdicts of a long row, and its steps, to a second row, which `placeRows` puts on a free line. A
+ * sentence is never split, since its halves would stand above different lines.
+ */
 function splitLongRow(row: LensRow): readonly LensRow[] {
   const { position, commands } = row;
   const [heading, ...steps] = commands;
   if (heading === undefined || measureRow(commands) <= maxLineLength) return [row];
-  const [title, rest] = wrapWords(heading.title, maxLineLength - (heading.icon === undefined ? 0 : iconLength));
-  const continuation = rest === undefined ? [] : [{ ...heading, icon: undefined, title: `…${rest}` }];
-  return [
-    { position, commands: [{ ...heading, title }] },
-    { position, commands: [...continuation, ...steps] },
-  ];
+  const verdicts = heading.title.split(verdictBoundary);
+  const joinFirst = (count: number): LensCommand => ({
+    ...heading,
+    title: verdicts.slice(0, count).join(verdictSeparator),
+  });
+  const count =
+    1 +
+    Math.max(
+      0,
+      verdicts.findLastIndex((_, index) => measureRow([joinFirst(index + 1)]) <= maxLineLength),
+    );
+  const rest = verdicts.slice(count).join(verdictSeparator);
+  const second = [...(rest === "" ? [] : [{ ...heading, icon: undefined, title: rest }]), ...steps];
+  return [{ position, commands: [joinFirst(count)] }, ...(second.length === 0 ? [] : [{ position, commands: second }])];
 }
 
-/** Cuts the first title of a row that is still too long. Its tooltip then has the whole text. */
+/** Cuts the first title of a row where it would push out the others. Its tooltip then has the whole text. */
 function cutHeading(commands: readonly LensCommand[]): readonly LensCommand[] {
   const [heading, ...others] = commands;
   const excess = measureRow(commands) - maxLineLength;
-  if (heading === undefined || excess <= 0) return commands;
+  if (heading === undefined || others.length === 0 || excess <= 0) return commands;
   const title = fitWords(heading.title, Math.max(minHeadingLength, heading.title.length - excess));
   return [{ ...heading, title, tooltip: heading.title }, ...others];
 }

@@ -11,11 +11,11 @@ const minObstacleLength = 20;
 
 /** `action` is an imperative, such as "Remove replicas". `obstacle` is phrased to follow it after a colon. */
 export function toRefusedAction(intent: Intent, action: string, obstacle: string): CodeAction {
-  const lead = `${action}: `;
+  const lead = `Can't ${lowerFirst(action)}: `;
   const title = truncate(toSanitizedLine(lead + obstacle), Math.max(maxTitleLength, lead.length + minObstacleLength));
   return {
     title,
-    data: { intent, refusal: `Can't ${lowerFirst(title)}` } satisfies RefusedFixData,
+    data: { intent, refusal: title } satisfies RefusedFixData,
     kind: CodeActionKind.QuickFix,
     disabled: { reason: toSanitizedLine(capitalize(obstacle)) },
   };

@@ -15,6 +15,7 @@ import {
   type OpenFilesParams,
   type OwnershipTreeNode,
   treeNodeLiveObjectRequest,
+  unitCountsRequest,
   unitProblemsRequest,
 } from "../../../shared/protocol/units.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
@@ -29,6 +30,7 @@ import {
   toFileLocation,
 } from "../../applyPlan/plan/public.ts";
 import { buildLiveObjectResponse } from "../../applyPlan/queries/public.ts";
+import type { Plan } from "../../applyPlan/types/public.ts";
 import { printBeforeAndAfter } from "../../checks/printers/public.ts";
 import { describeHarmfulChanges } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";
@@ -88,6 +90,12 @@ export function handleUnitViews(context: LspHandlerContext): void {
     return problem === undefined
       ? units
       : [createNote("gap", "Other files not checked", { description: problem, outcome: "notChecked" }), ...units];
+  });
+  handleRequest(context, unitCountsRequest, null, async (session, openFiles) => {
+    const plans = (await listResults(session, openFiles)).flatMap(({ sourcedPlans }) =>
+      sourcedPlans.map(({ plan }) => plan),
+    );
+    return getStore(session).getSnapshot().check.problem === undefined ? formatCounts(plans) : null;
   });
   handleRequest(context, fieldManagerTreeRequest, [], async (session, target) => {
     const previewedObject = await planObject(session, target);
@@ -184,9 +192,13 @@ export function handleUnitViews(context: LspHandlerContext): void {
       });
       if (token.isCancellationRequested)
         return `cancelled after ${formatCount(plans.length, "check")}, so the results are incomplete`;
-      return formatActionCounts(getVerdict(plans).counts) || "no Kubernetes objects found";
+      return formatCounts(plans);
     },
   );
+}
+
+function formatCounts(plans: readonly Plan[]): string {
+  return formatActionCounts(getVerdict(plans).counts) || "no Kubernetes objects found";
 }
 
 /**

@@ -21,7 +21,8 @@ export function markObjectLens(planned: PlannedObject, plan: Plan, steps: readon
 
 export function markUnitLens(plan: Plan, steps: readonly LensStep[]): Marks {
   const { outcome, otherErrorCount } = getVerdict([plan]);
-  return outcome === "fail" ? markFailure(otherErrorCount === 0, steps) : {};
+  if (outcome === "fail") return markFailure(otherErrorCount === 0, steps);
+  return outcome === "unchanged" && describeObjections([plan]) === "" ? { isUnchanged: true } : {};
 }
 
 /** A second step leads to conflicts that have no place in the file. */

@@ -155,8 +155,9 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
   // would be mistaken for the verdict on that unit.
   if (!isDeclaredHere || !units[0]?.plan.objects.some(hasLiveState)) return undefined;
   const reason = summary.outcome === "notChecked" && plan.objects.length === 0 ? plan.gaps[0] : undefined;
+  // The status says this of a saved file, and the plan of the user's changes checks the unit once its file differs.
   if (reason?.cause === "other-files")
-    return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace` };
+    return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace`, isUnchanged: true };
   const remark = reason ? ` (${reason.shortReason ?? reason.reason})` : "";
   const title = `${name}: ${appendVerdict(describeSummary(summary), [plan])}${remark}`;
   return { ...lens, title, steps: listGapSteps(reason, plan.unit) };

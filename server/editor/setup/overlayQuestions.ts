@@ -1,7 +1,6 @@
 /** Asks which overlay the cluster runs, if several apply the same live objects and these do not tell. */
 
 import path from "node:path";
-import type { DeploymentChoice } from "../../../shared/messages.ts";
 import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { listRivalBuilds } from "../../applyPlan/builds/public.ts";
@@ -23,7 +22,7 @@ export async function askForOverlay(scope: SetupScope): Promise<SetupQuestion | 
   if (plans.every(({ plan }) => getVerdict([plan]).outcome === "unchanged")) return undefined;
   const folder = findCommonFolder([scope.path, ...rivals.map((build) => build.path)]);
   const proposals = rivals.flatMap(({ name, chosen }) => {
-    const entry = chosen && toEntry(scope, folder, "**", { overlay: toConfigPath(scope, chosen) } as DeploymentChoice);
+    const entry = chosen && toEntry(scope, folder, "**", { overlay: toConfigPath(scope, chosen) });
     return entry ? { title: `This cluster runs ${name}`, label: path.posix.basename(name), entry } : [];
   });
   if (proposals.length < 2) return undefined;

@@ -19,6 +19,8 @@ export interface CheckResult {
   readonly editedFiles: ReadonlySet<string>;
   /** Set from a change of the disk, the settings or the chosen cluster until the check has run again. */
   readonly isOutdated: boolean;
+  /** Set once the cluster may have changed since it was read. Nothing watches the objects of closed files. */
+  readonly isOld?: boolean;
   /** Why units are missing from `plans`. */
   readonly problem?: string;
 }
@@ -48,16 +50,19 @@ export interface ShownPlans {
  */
 export type Obstacle =
   | ({ readonly kind: "syntax" } & FileSyntaxError)
-  | { readonly kind: "halfTyped"; readonly line: number }
+  | { readonly kind: "halfTyped"; readonly reason: string }
   | { readonly kind: "notConnected"; readonly context: string }
   | { readonly kind: "unreachable"; readonly reason: string }
   | { readonly kind: "build"; readonly reason: string; readonly cause: Gap["cause"]; readonly unit: Plan["unit"] };
 
 export interface FileSyntaxError {
-  readonly finding: UnitFinding;
-  /** Counts from 0. */
-  readonly line: number;
+  /** One for each refused document. The other properties describe the first. */
+  readonly findings: readonly UnitFinding[];
+  /** Such as "line 3 does not parse". */
+  readonly reason: string;
   readonly documentRange: Range;
+  /** True if the document is valid YAML, but no valid object. */
+  readonly parses: boolean;
   /**
    * True if the document is a build input, such as a kustomization, instead of a manifest. Once the file is saved, the
    * failed build reports the syntax error.
@@ -87,4 +92,6 @@ export interface PlanWithOrigin {
   readonly plan: Plan;
   /** The URI of the open file that the plan was made for; absent for a plan of the commit. */
   readonly uri?: string;
+  /** Set for a plan of an old Check Workspace. */
+  readonly isOld?: boolean;
 }

@@ -228,13 +228,15 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
       const error = await session.getSyntaxError(uri);
       if (error === undefined) return undefined;
       if (!unsavedFiles.has(file)) return error.isReportedByBuild ? undefined : { kind: "syntax", ...error };
+      // A document that is being written lacks its kind or name for a while.
+      if (error.parses) return undefined;
       // The background plan of the user's Git changes waits for a pause in typing. If there is no such plan, nothing
       // waits, so keep showing the last result while the file is half typed. Report the syntax error only if the last
       // result is "not checked".
       const keepsLastAnswer =
         getSnapshot().changes.comparisons.length === 0 &&
         getVerdict(await session.getPlans(uri, { objectFindings: false })).outcome !== "notChecked";
-      return keepsLastAnswer ? undefined : { kind: "halfTyped", line: error.line };
+      return keepsLastAnswer ? undefined : { kind: "halfTyped", reason: error.reason };
     },
     findPlanObstacle: async (uri, shownPlans) =>
       findPlanObstacle(await session.getPlans(uri, { objectFindings: false }), shownPlans),

@@ -3,7 +3,7 @@
 import { getViewObjectId } from "../../applyPlan/plan/public.ts";
 import type { Plan } from "../../applyPlan/types/public.ts";
 import type { PlanSnapshot, PlanWithOrigin, UnitWithPlans } from "./model.ts";
-import { chooseUnitPlan, findCommitPlan, findCoveringPlan } from "./shownPlans.ts";
+import { chooseUnitPlan, findCommitPlan, findCoveringPlan, isOfChanges } from "./shownPlans.ts";
 
 export function listUnitResults(
   snapshot: PlanSnapshot,
@@ -11,8 +11,9 @@ export function listUnitResults(
 ): readonly UnitWithPlans[] {
   const resultsByUnitId = new Map<string, UnitWithPlans>();
   function addCommitPlan(plan: Plan): void {
+    const isOld = snapshot.check.isOld === true && !isOfChanges(snapshot, plan.unit.id);
     if (!resultsByUnitId.has(plan.unit.id))
-      resultsByUnitId.set(plan.unit.id, { unit: plan.unit, sourcedPlans: [{ plan }] });
+      resultsByUnitId.set(plan.unit.id, { unit: plan.unit, sourcedPlans: [{ plan, isOld }] });
   }
   for (const plan of snapshot.check.plans) addCommitPlan(findCommitPlan(snapshot, plan.unit.id) ?? plan);
   const renderedPlans = openFilePlans.map(({ plan }) => plan).filter(({ unit }) => unit.source.kind !== "files");

@@ -51,6 +51,9 @@ interface CheckSources {
 
 type Reuse = Parameters<OwnershipService["analyze"]>[2];
 
+/** How long a result counts as current, as a live object does. */
+const maxCurrentAgeMs = 30_000;
+
 const emptyResult: CheckResult = { plans: [], editedFiles: new Set(), isOutdated: false };
 
 export function createWorkspaceCheck({ createService, readText, onChange }: CheckSources): WorkspaceCheck {
@@ -64,6 +67,19 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
   let changeCount = 0;
   /** The open files whose text may differ from the disk. */
   const unsavedFiles = new Set<string>();
+
+  let agingTimer: ReturnType<typeof setTimeout> | undefined;
+
+  /** Call when all live objects have been read anew. */
+  function restartAging(): void {
+    clearTimeout(agingTimer);
+    result = { ...result, isOld: false };
+    if (inputs.files.length === 0) return;
+    agingTimer = setTimeout(() => {
+      result = { ...result, isOld: true };
+      onChange();
+    }, maxCurrentAgeMs).unref();
+  }
 
   /** An existing file that cannot be read yields a plan that reports it as not checked. */
   async function* planFiles(files: readonly string[], options: PlanOptions, reuse?: Reuse): AsyncIterable<Plan> {
@@ -92,6 +108,7 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
     const started = { files, cache: createPredictionCache() };
     const plans: Plan[] = [];
     inputs = started;
+    clearTimeout(agingTimer);
     result = emptyResult;
     let problem: string | undefined = failureReason;
     try {
@@ -109,6 +126,7 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
         inputs = { files: files.filter((file) => plannedFiles.has(file)), cache: createPredictionCache() };
         result = { ...result, problem };
       }
+      if (inputs === started) restartAging();
       onChange();
     }
   }
@@ -150,6 +168,7 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
   function invalidate(): void {
     if (inputs.files.length === 0) return;
     inputs.cache = createPredictionCache();
+    restartAging();
     markOutdated();
   }
 

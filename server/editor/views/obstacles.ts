@@ -9,16 +9,7 @@ import { listGapSteps } from "../queries/lensMarks.ts";
 import type { Obstacle } from "../store/model.ts";
 
 function describeObstacle(obstacle: Obstacle): string {
-  switch (obstacle.kind) {
-    case "syntax":
-    case "halfTyped":
-      return `line ${obstacle.line + 1} does not parse`;
-    case "notConnected":
-      return `not connected to ${obstacle.context}`;
-    case "unreachable":
-    case "build":
-      return obstacle.reason;
-  }
+  return obstacle.kind === "notConnected" ? `not connected to ${obstacle.context}` : obstacle.reason;
 }
 
 export function applyObstacleToLenses(
@@ -68,7 +59,11 @@ export function applyObstacleToStatus(
   if (obstacle === undefined) return status;
   const reason = toSanitizedLine(describeObstacle(obstacle));
   if (obstacle.kind === "syntax")
-    return { icon: "fails", text: `apply will fail: ${reason}`, tooltip: toSanitizedLine(obstacle.finding.message) };
+    return {
+      icon: "fails",
+      text: `apply will fail: ${reason}`,
+      tooltip: toSanitizedLine(obstacle.findings[0]?.message ?? reason),
+    };
   if (isDestructive || ["fails", "dataLoss", "question", "unreachable", "notConnected"].includes(status.icon))
     return status;
   if (obstacle.kind === "build" || obstacle.kind === "halfTyped")

@@ -45,8 +45,8 @@ export function shortenLabels(unitNodes: readonly OwnershipTreeNode[]): readonly
 function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans, unsavedFiles: readonly string[]): OwnershipTreeNode {
   const plans = sourcedPlans.map(({ plan }) => plan);
   const { counts, outcome } = getVerdict(plans);
-  const children = sourcedPlans.flatMap(({ plan, uri }) => [
-    ...plan.objects.map((plannedObject) => buildObjectNode(plan, plannedObject, uri)),
+  const children = sourcedPlans.flatMap(({ plan, uri, isOld }) => [
+    ...plan.objects.map((planned) => markOld(buildObjectNode(plan, planned, uri), isOld && isFromCluster(planned))),
     ...buildUnitFailureNodes(plan),
     ...buildNotCheckedNodes(plan),
   ]);
@@ -57,7 +57,7 @@ function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans, unsavedFiles: read
   const description = formatActionCounts(counts) + (objections && `, ${objections}`) + scope;
   // As in the status bar, an objection or an unsaved file takes the tick away.
   const hasTickWithheld = outcome === "unchanged" && (objections !== "" || isUnsaved);
-  return {
+  const node: OwnershipTreeNode = {
     id: unit.id,
     kind: "unit",
     label: toSanitizedLine(getUnitLabel(unit)),
@@ -66,6 +66,22 @@ function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans, unsavedFiles: read
     target: { uri: sourcedPlans[0]?.uri ?? toUri(unit.declaredAt.file), unit: unit.id },
     children: sortNodesByUrgency(children),
   };
+  return markOld(
+    node,
+    children.some(({ icon }) => icon === "old"),
+  );
+}
+
+function isFromCluster({ live }: PlannedObject): boolean {
+  return live !== undefined && "source" in live && live.source.from === "cluster";
+}
+
+/** Takes the tick from a row whose live objects may have changed since they were read. */
+function markOld(node: OwnershipTreeNode, isOld = false): OwnershipTreeNode {
+  const { outcome, ...rest } = node;
+  return isOld && outcome === "unchanged"
+    ? { ...rest, icon: "old", description: `${node.description} when checked` }
+    : node;
 }
 
 function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: string | undefined): OwnershipTreeNode {
@@ -145,7 +161,8 @@ export function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
 }
 
 function sortNodesByUrgency(nodes: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
-  const getUrgencyRank = ({ outcome = "notChecked" }: OwnershipTreeNode): number => rankByUrgency(outcome);
+  const getUrgencyRank = ({ outcome, icon }: OwnershipTreeNode): number =>
+    rankByUrgency(outcome ?? (icon === "old" ? "unchanged" : "notChecked"));
   return makeIdsUnique(nodes).toSorted((a, b) => getUrgencyRank(a) - getUrgencyRank(b));
 }
 

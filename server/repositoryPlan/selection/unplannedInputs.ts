@@ -3,9 +3,9 @@
 import path from "node:path";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { createUnitFinding } from "../../applyPlan/builds/public.ts";
-import { assemblePlan } from "../../applyPlan/plan/public.ts";
+import { assemblePlan, createRefusalFinding } from "../../applyPlan/plan/public.ts";
 import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../applyPlan/types/public.ts";
-import { buildFails, unusedFile } from "../../checks/rules/public.ts";
+import { unusedFile } from "../../checks/rules/public.ts";
 import { getUnitEntryFile, type RenderedUnit, type Workspace } from "../../desiredState/catalog/public.ts";
 import {
   getRepositoryRelativeName,
@@ -139,17 +139,7 @@ export function withRefusedDocuments(
   function report({ file, range }: SourceLocation, detail: string, advice: string | undefined): boolean {
     const text = textsByFile.get(file);
     if (text === undefined) return false;
-    const { index = 0, 0: firstLine = "" } = /^(?!---)[^\s#].*/m.exec(text.slice(range.start, range.end)) ?? {};
-    const start = range.start + index;
-    const draft = {
-      rule: buildFails,
-      verdict: "fails",
-      detail,
-      advice,
-      file,
-      range: { start, end: start + firstLine.length },
-    } as const;
-    const finding = createUnitFinding(draft, getConfig(file), text);
+    const finding = createRefusalFinding({ file, range }, text, { detail, advice }, getConfig(file));
     if (finding !== undefined) findings.push(finding);
     return finding?.severity === "error";
   }

@@ -20,22 +20,21 @@ export const run: () => Promise<void> = suite({
     const connecting = vscode.commands.executeCommand("fieldOwnership.connect");
     await agreeToConnect("admin");
     await connecting;
-    await shows(lens, "Upgrade of news (only release): no change");
+    await shows(statusItem, "no change");
     await picture("only-release");
     await assert.rejects(async () => vscode.workspace.fs.stat(workspaceFile(".field-ownership.yaml")));
   },
 
-  "each values file gets its own release, and the chart has a lens for each": async () => {
+  "each values file gets its own release, and the chart has a lens for the one that fails": async () => {
     for (const stage of ["prod", "dev"]) {
       await open(`shop/values-${stage}.yaml`);
       await chooseInMenu("not checked: choose the release", "choose the Helm release", `namespace ${stage}`);
       await expectEntry(`  namespace: ${stage}\n  values: shop/values-${stage}.yaml\n`);
     }
-    await shows(lens, "Upgrade of shop in dev: no change");
+    await shows(statusItem, "no change");
     const prod = await open("shop/values-prod.yaml");
     await eventually("the conflict", () => assert.deepEqual(squiggles(prod), ["1: replicas"]));
     await open("shop/Chart.yaml");
-    await shows(lens, "Upgrade of shop in dev: no change");
     await shows(lens, "Upgrade of shop in prod will fail: 1 conflict");
     await picture("releases");
     await openPreview("Upgrade of shop in prod", "will fail");

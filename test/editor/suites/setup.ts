@@ -110,7 +110,7 @@ export const run: () => Promise<void> = suite({
 
   "a pasted command is kept without its password": async () => {
     await open("wiki/values.yaml");
-    await shows(lens, "Upgrade of docs (only release): no change");
+    await shows(statusItem, "no change");
     await click(statusItem, "no change");
     await typeInMenu("More");
     await typeInMenu("Paste the deploy command");
@@ -119,6 +119,6 @@ export const run: () => Promise<void> = suite({
     await press("Enter");
     await expectEntry("  unknownValues: [admin.password]\n");
     assert.ok(!readFromDisk(".field-ownership.yaml").includes("hunter2"));
-    await shows(lens, "Upgrade of docs: no change");
+    await shows(statusItem, "no change");
   },
 });

@@ -157,3 +157,15 @@ test.each([
   const row = { position: { line: 0, character: 0 }, commands: [{ title: "x".repeat(length), command: "" }] };
   expect(placeRows(document, [row, row, row], []).map(({ range }) => range.start.line)).toEqual(lines);
 });
+
+const longVerdict = "Apply of overlays/production would change 12 fields and restart pods";
+
+test.each([
+  [`${longVerdict} · pay/stage will fail`, [longVerdict, "pay/stage will fail"]],
+  [`${longVerdict} of the release in its namespace`, [`${longVerdict} of the release in its namespace`]],
+  [`${longVerdict} · pay/stage would change · not saved`, [longVerdict, "pay/stage would change · not saved"]],
+])("a long lens is split only between sentences: %s", (title, expected) => {
+  const document = TextDocument.create("file:///values.yaml", "yaml", 1, "a: 1\nb: 2\n");
+  const row = { position: { line: 0, character: 0 }, commands: [{ title, command: "" }] };
+  expect(placeRows(document, [row], []).map(({ command }) => command?.title)).toEqual(expected);
+});

@@ -1,5 +1,6 @@
 /**
- * What can be done from a hover: links for our own client, names for other editors, nothing in an untrusted workspace.
+ * What can be done from a hover: links for our own client, names for other editors, and only the choices in an
+ * untrusted workspace.
  */
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -27,7 +28,7 @@ async function start(options: WireOptions) {
   const uri = pathToFileURL(path.join(root, "web.yaml")).href;
   await editor.open(uri, manifest);
   await editor.diagnostics(uri);
-  return { editor, uri, lastLine: async () => last(await editor.hover(uri, replicas)) };
+  return { editor, uri, lastLine: async (position = replicas) => last(await editor.hover(uri, position)) };
 }
 
 function last(hover: Hover | null): string | undefined {
@@ -76,11 +77,12 @@ test("other editors get the advice in place of links", async () => {
   expect(await lastLine()).toBe("Remove the line to keep 5");
 });
 
-test("an untrusted workspace gets no links", async () => {
+test("an untrusted workspace gets only the choices", async () => {
   const { editor, lastLine } = await start({ connected: [], trusted: false });
-  expect(await lastLine()).not.toContain("command:");
-  await editor.connection.sendNotification(workspaceTrustedNotification);
   expect(linksOf(await lastLine())).toHaveLength(4);
+  expect(await lastLine({ line: 1, character: 1 })).not.toContain("command:");
+  await editor.connection.sendNotification(workspaceTrustedNotification);
+  expect(await lastLine({ line: 1, character: 1 })).toContain("command:");
 });
 
 test("untrusted text cannot break out of a link", () => {

@@ -13,7 +13,7 @@ import { visibleDocumentsNotification } from "../../../../shared/messages.ts";
 import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { changesStatusUri } from "../../../../shared/protocol/units.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { type EditedRepository, editRepository, joinWrappedLenses } from "../../../support/changes.ts";
+import { type EditedRepository, editRepository } from "../../../support/changes.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
@@ -308,9 +308,7 @@ function expectLenses(
     }[getAction(apply) ?? ""];
     return [`${apply.name}: ${toVerdictPattern(apply)}`, ...(objectClaim === undefined ? [] : [objectClaim])];
   });
-  const statements = joinWrappedLenses(lenses)
-    .flatMap((lens) => lens.split(" · "))
-    .filter((text) => /fail|conflict|change/i.test(text));
+  const statements = lenses.flatMap((lens) => lens.split(" · ")).filter((text) => /fail|conflict|change/i.test(text));
   for (const statement of statements.filter((text) => !text.includes("Fix: ")))
     expect(statement).toMatch(new RegExp(claims.join("|")));
   for (const [, row] of groupBy(lenses, (lens) => Number.parseInt(lens, 10)))
@@ -322,7 +320,12 @@ function expectLenses(
   if (fails) return;
   if (applies.some((apply) => getAction(apply) === "update")) expect(lenses.join()).toMatch(/would change/);
   else if (objectName !== undefined && !isUnsaved) expect(lenses).toEqual([]);
-  for (const lens of joinWrappedLenses(lenses)) expect(lens.endsWith("not saved"), lens).toBe(isUnsaved);
+  // A long verdict has its mark in its second row.
+  if (lenses.length > 0)
+    expect(
+      lenses.some((lens) => lens.endsWith("not saved")),
+      lenses.join(),
+    ).toBe(isUnsaved);
 }
 
 async function playTabs({ files, listApplies }: Layout, seed: number): Promise<void> {

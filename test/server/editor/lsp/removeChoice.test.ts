@@ -162,7 +162,7 @@ describe("an atomic list with an item of the user's", () => {
 test("a field that must stay has Remove as a disabled action with the reason", async () => {
   const { findRemoval } = await openFile(files);
   expect(await findRemoval("image: app|:1")).toMatchObject({
-    title: "Remove image: a container needs one",
+    title: "Can't remove image: a container needs one",
     disabled: { reason: "A container needs one" },
   });
 });
