@@ -44,23 +44,3 @@ patches:
 export function listPostRendererFlags(script: string): readonly string[] {
   return [`--post-renderer=${postRendererProgram}`, `--post-renderer-args=${script}`];
 }
-
-/** The first comment of a patch. `writers` are field managers, and `time` is that of their write. */
-export function composePatchOrigin(writers: readonly string[], time: string | undefined): string {
-  const names = writers.map((name) => name.replace(/[^\w.-]/g, "_").slice(0, 60)).join(", ");
-  const date = /^\d{4}-\d\d-\d\d/.exec(time ?? "")?.[0];
-  return `# Keeps a change ${names === "" ? "made in the cluster" : `by ${names}`}${date ? `, since ${date}` : ""}.`;
-}
-
-const digestComment = "# Digest of the chart's own value:";
-const digestLinePattern = new RegExp(`^${digestComment} ([\\da-f]{8})\\r?\\n`, "m");
-
-/** The digest that a patch has recorded of the values that it overrides. */
-export function readChartDigest(patchText: string): string | undefined {
-  return digestLinePattern.exec(patchText)?.[1];
-}
-
-/** Records the digest below the comments at the start of a patch, in place of an earlier one. */
-export function withChartDigest(patchText: string, digest: string): string {
-  return patchText.replace(digestLinePattern, "").replace(/^(?:#.*\n)*/, `$&${digestComment} ${digest}\n`);
-}

@@ -29,12 +29,16 @@ export function parseYamlDocumentAt(fileText: string, offset: number): ParsedYam
     start: 0,
     text: fileText,
   };
-  return parseText(text, start);
+  return parseText(text, start, offset - start);
 }
 
-function parseText(text: string, start: number): ParsedYamlDocument | undefined {
+/** In a stream of JSON objects, the document starts at the object that has the offset. */
+function parseText(text: string, start: number, offset = 0): ParsedYamlDocument | undefined {
   const trees = evaluateTrees(parseDocumentTrees(text));
-  return trees instanceof YamlError ? undefined : { start, text, root: trees[0]?.node, value: trees[0]?.value ?? null };
+  if (trees instanceof YamlError) return undefined;
+  const later = trees.slice(1).findLast(({ node }) => node.start <= offset)?.node;
+  if (later !== undefined) return parseText(text.slice(later.start, later.end), start + later.start);
+  return { start, text, root: trees[0]?.node, value: trees[0]?.value ?? null };
 }
 
 export function valueAtKeyPath(root: Value | undefined, keys: KeyPath): Value | undefined {

@@ -174,9 +174,10 @@ data:
   test("is not left by removing only its first line", async () => {
     const { kubectl, run, read } = await installProject({ chart, isPacked: false });
     await kubectl(edit);
-    expect(await run("resolve --choose-all kubectl-patch=leave --write")).toMatchObject({ code: 0 });
+    const { code, stdout } = await run("resolve --choose-all kubectl-patch=leave --write");
+    expect(code).not.toBe(0);
+    expect(stdout).not.toContain("+++");
     expect(read("web/templates/settings.yaml")).toBe(chart["templates/settings.yaml"]);
-    expect(read("web-prod-post-renderer/patches.yaml")).toContain("op: remove");
   });
 });
 
@@ -503,8 +504,9 @@ test("a flag that the chart prints at another position is kept by one forced upg
 });
 
 /** A patch would pin the whole image, so that a later change of its other values would not arrive. */
-function expectEditByHand(stdout: string): void {
-  expect(stdout).toContain("Edit by hand");
+function expectDeadEnd(stdout: string): void {
+  expect(stdout).toContain("so the next upgrade will conflict again");
+  expect(stdout).not.toContain("Edit by hand");
   expect(stdout).not.toContain("[take-theirs]");
 }
 
@@ -513,7 +515,7 @@ test("a value that would also change the selector is refused, with that reason",
     chart: createChart(splitImageDefaults, { image: splitImage, selector: '{version: "{{ .Values.image.tag }}"}' }),
   });
   await kubectl("set image deploy/web app=example.test/shop/app:1.1");
-  expectEditByHand((await run("resolve")).stdout);
+  expectDeadEnd((await run("resolve")).stdout);
   expect((await run("fix --keep-live image --write")).stderr).toContain("would also make the apply");
 });
 
@@ -523,7 +525,7 @@ test("a value that the chart rejects is refused with the chart's own words", asy
     chart: { ...createChart(splitImageDefaults, { image: splitImage }), "templates/NOTES.txt": guard },
   });
   await kubectl("set image deploy/web app=mirror.test/shop/app:1.0");
-  expectEditByHand((await run("resolve")).stdout);
+  expectDeadEnd((await run("resolve")).stdout);
   expect((await run("fix --keep-live image")).stderr).toMatch(/the chart rejects .*unknown registry/);
 });
 
@@ -601,13 +603,12 @@ ${data}{{- end }}
   const setMode = (name: string, mode: string): string =>
     `patch configmap/${name} --field-manager=manager -p {"data":{"mode":"${mode}"}}`;
 
-  test.each(["leave", "take-theirs"])("%s patches a line in a loop after rendering", async (intent) => {
-    const chart = settings("  mode: passive\n");
-    const { kubectl, run, read } = await installProject({ chart, isPacked: false });
-    for (const name of ["red", "blue"]) await kubectl(setMode(name, "active"));
-    const { stdout } = await run(`resolve --choose-all manager=${intent} --write`);
-    expect(stdout).toContain("+++ web-prod-post-renderer/patches.yaml");
-    expect(read("web/templates/settings.yaml")).toBe(chart["templates/settings.yaml"]);
+  test("a line in a loop over plain words is edited by hand, at that line", async () => {
+    const { kubectl, run } = await installProject({ chart: settings("  mode: passive\n"), isPacked: false });
+    await kubectl(setMode("red", "active"));
+    const { stdout } = await run("resolve");
+    expect(stdout).toContain("Edit by hand: start at web/templates/settings.yaml:9");
+    expect(stdout).not.toContain("post-renderer");
   });
 
   const single = (data: string): Files => ({
@@ -630,9 +631,9 @@ ${data}{{- end }}
   test("a live value never becomes template code", async () => {
     const { kubectl, run } = await installProject({ chart: single("  mode: passive\n"), isPacked: false });
     await kubectl(setMode("red", "{{.Release.Name}}"));
-    const { stdout } = await run("resolve --choose mode=take-theirs");
-    expect(stdout).toContain("+++ web-prod-post-renderer/patches.yaml");
-    expect(stdout).not.toContain("+++ web/");
+    const { stdout } = await run("resolve");
+    expect(stdout).toContain("Edit by hand: start at web/templates/settings.yaml:7");
+    expect(stdout).not.toContain("[take-theirs]");
   });
 
   test("the last keys of a block inside a condition go with their parent", async () => {

@@ -60,7 +60,7 @@ test.each([
       ...createLargeChart(sharedImage, printSharedImage),
       "templates/NOTES.txt": '{{ if ne .Values.image.repository "shop/app" }}{{ fail "unknown image" }}{{ end }}',
     },
-    offer: /the chart rejects the edit.*Edit by hand/s,
+    offer: /the chart rejects the edit.*will conflict again/s,
   },
 ])("another repository and tag take at most eight renderings: $name", async ({ chart, offer }) => {
   const { kubectl, run, countRenderings } = await installProject({ chart });

@@ -56,7 +56,10 @@ const editSettings = (text: string) => ({ "chart/templates/settings.yaml": text 
 
 /** What each proposal writes besides the edit that reaches its goal. The other hazards follow from a goal alone. */
 const textsByHazard: Record<
-  | Exclude<Hazard, "undoesChange" | "losesValue" | "drawback" | "overridesChart" | "overridesBase" | "splitsAlias">
+  | Exclude<
+      Hazard,
+      "undoesChange" | "losesValue" | "drawback" | "overridesChart" | "overridesBase" | "pinsInOverlay" | "splitsAlias"
+    >
   | "none",
   object
 > = {
@@ -90,13 +93,18 @@ function replaceStrategies(root: string, hazard: string, otherTexts: object): vo
     const toPath = (name: string) => (name === flagValuesName ? name : path.join(root, name));
     return [{ instruction: "try this", texts: new Map(texts.map(([name, text]) => [toPath(name), text])) }];
   };
-  const proposePatch = ({ unit, object, snapshot, fixedObject, field }: PendingChange) => {
+  const proposePatch = ({ unit, object, snapshot, fixedObject }: PendingChange) => {
     const changes = listValueChanges(object.value, fixedObject, []);
-    return listPostRendererPatches({ build: unit, object, snapshot, fixedObject, changes }, field.path).map(
-      ({ texts }) => ({
-        texts: new Map(texts).set(path.join(root, template), files[template] + marker),
-      }),
-    );
+    // Without its template, the object counts as a vendor's.
+    return listPostRendererPatches({
+      build: unit,
+      object: { ...object, sources: new Map() },
+      snapshot,
+      fixedObject,
+      changes,
+    }).map(({ texts }) => ({
+      texts: new Map(texts).set(path.join(root, template), files[template] + marker),
+    }));
   };
   const list = strategies as Strategy[];
   const originals = list.splice(0, list.length, {

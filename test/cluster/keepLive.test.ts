@@ -198,7 +198,9 @@ test.each([
   expect(preview.stderr.match(/^keep /gm)).toHaveLength(5);
   expect(preview.stdout + preview.stderr).not.toContain("planted");
   const restart = "warning: the edit also changes the order of containers[app].env, which restarts the pods";
-  expect(preview.stderr.match(/warning.*/g) ?? []).toEqual(movesVariables ? [restart, restart] : []);
+  expect(preview.stderr.match(/warning.*/g) ?? []).toEqual(
+    movesVariables ? expect.arrayContaining([restart, expect.stringContaining("the base's value stops counting")]) : [],
+  );
   expect(listEditedFiles()).toEqual([]);
   expect(await fix(`${inputs} --keep-live --write`)).toMatchObject({ code: 0, stdout: preview.stdout });
   expect(listEditedFiles()).toEqual([edited]);

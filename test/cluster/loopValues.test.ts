@@ -185,7 +185,8 @@ test.each([
   await kubectl(`${edit} --field-manager=kubectl-edit`);
   const { stdout } = await run("resolve");
   expect(stdout).toContain(reason);
-  expect(stdout).toContain("Edit by hand");
+  expect(stdout).toContain("so the next upgrade will conflict again");
+  expect(stdout).not.toContain("Edit by hand");
   expect((await run("resolve --choose-all kubectl-edit=keep-mine")).stdout).toMatch(/^ +kubectl patch .*50/m);
 });
 

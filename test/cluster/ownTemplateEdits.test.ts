@@ -139,13 +139,16 @@ describe("a line that may be printed more than once", { timeout: 120_000 }, () =
     await expect(checkingAddedEntries(root, "chart", addSwitch)).rejects.toThrow("to deeply equal");
   });
 
-  test("a loop over one variable gets no switch", async () => {
-    const { kubectl, run, read } = await install(inLoop);
+  test("a loop's variable goes from the values, and stays in the cluster", async () => {
+    const values = "stage: prod\n";
+    const files = { ...inLoop, "chart/values.yaml": "env: {}\n", "prod.yaml": `${values}env:\n  LOG_LEVEL: info\n` };
+    const { kubectl, helm, run, read } = await install(files);
     await kubectl("set env deployment/app LOG_LEVEL=debug");
     const { stdout } = await run("resolve --choose-all kubectl-set=leave --write");
-    expect(stdout).toContain("Remove (a new cluster gets it empty)");
-    expect(stdout).toContain("+++ shop-prod-post-renderer/patches.yaml");
-    expect([read(template), read("prod.yaml")]).toEqual([inLoop[template], "stage: prod\n"]);
+    expect([read(template), read("prod.yaml")]).toEqual([inLoop[template], values]);
+    await kubectl(`patch deployment/app --type=json --patch-file ${/--patch-file (\S+)/.exec(stdout)?.[1]}`);
+    await helm("upgrade shop chart -f prod.yaml");
+    expect(await kubectl("set env deployment/app --list")).toContain("LOG_LEVEL=debug");
   });
 
   const printSettings = (name: string, lines: string): string =>
@@ -172,10 +175,9 @@ describe("a line that may be printed more than once", { timeout: 120_000 }, () =
     await kubectl(setMode);
     const { stderr } = await run("fix --keep-live mode --write");
     expect(stderr).toMatch(/an edit there would reach (?:other items|its other uses) too/);
-    for (const intent of ["take-theirs", "leave --write"]) {
-      const { stdout } = await run(`resolve --choose mode=${intent}`);
-      expect(stdout.match(/^\+\+\+ [^/]+/gm)).toEqual(Array(4).fill("+++ shop-prod-post-renderer"));
-    }
+    const { stdout } = await run("resolve");
+    expect(stdout).toContain("Edit by hand: start at chart/templates/");
+    expect(stdout).not.toMatch(/\[(?:take-theirs|remove|leave)\]/);
     for (const [name, text] of Object.entries(templates)) expect(read(name)).toBe(text);
   });
 

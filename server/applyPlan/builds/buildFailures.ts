@@ -45,7 +45,7 @@ export function listBuildFailures(
     if (problem.failure === undefined) return [];
     const patchFailure = explainPatchFailure(renderedUnit, problem);
     const { detail = problem.message } = patchFailure ?? problem.failure;
-    const { file, range } = locateRenderProblem(unit, problem);
+    const { file, range } = patchFailure?.location ?? locateRenderProblem(unit, problem);
     return {
       rule: problem.failure.isGuard ? releaseBlocked : buildFails,
       unitName: name,

@@ -52,10 +52,10 @@ export function createUnitFinding(
   text = "",
 ): UnitFinding | undefined {
   const finding = createFindingUnlessSuppressed({ levels, ignores, text }, rule, { ...statement, path: [] });
-  const planFixes = fixes.map(({ edits, ...fix }) => ({
+  const planFixes = fixes.map(({ edits, file: edited = { path: file, text }, ...fix }) => ({
     ...fix,
     preferred: false,
-    files: [{ path: file, text, edits }],
+    files: [{ ...edited, edits }],
   }));
   return finding && { ...finding, file, related: [], ...(planFixes.length > 0 && { fixes: planFixes }) };
 }

@@ -29,6 +29,8 @@ export interface WrittenPatch {
   readonly changes: readonly { readonly keys: KeyPath; readonly value: Value | undefined }[];
   /** Empty for a strategic merge patch. */
   readonly operations: readonly Value[];
+  /** Set for an overlay's patch or image that hides what the base sets. */
+  readonly isOverride?: boolean;
 }
 
 export interface Candidate {
@@ -41,6 +43,8 @@ export interface Candidate {
   readonly isGuess?: boolean;
   /** An edited file that other units also use, but whose edit does not change what those units render. */
   readonly neutralFile?: string | undefined;
+  /** Set if the edited lines of a loop print something else only for an entry that has a new key. */
+  readonly readsEntry?: boolean;
   readonly patch?: WrittenPatch | undefined;
   /**
    * Called if the edit has reached its goal, or the chart's own check has rejected it. The strategy then need not

@@ -113,7 +113,7 @@ function describeKept(
   if (isMoving)
     warnings.push("this pins a value that a controller keeps changing. To leave it to the controller, use --unowned");
   if (changedNames.length > 0) warnings.push(`the edit also changes ${formatList(changedNames)}`);
-  warnings.push(...selectEffects(effects, "overridesBase").map(({ text }) => text));
+  warnings.push(...selectEffects(effects, "overridesBase", "pinsInOverlay").map(({ text }) => text));
   const valueText = holdsPrivateValue(snapshot, value) ? "the live value" : formatShortValue(value);
   return {
     state: "kept",

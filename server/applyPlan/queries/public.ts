@@ -38,6 +38,7 @@ export {
   composeResolutionTitle,
   describeAuthor,
   describeCaveats,
+  describeHandEdit,
   introduceRestoration,
   listRemarks,
   mentionNewCluster,

@@ -79,9 +79,21 @@ export interface DisputeReport {
   readonly isRecommendationUnasked: boolean;
   /** Set if the only choice undoes a writer that will come back. It is shown in place of a question. */
   readonly fight?: string | undefined;
-  /** Set if no file can keep their change: the command that puts it back after the apply. */
+  /** Set if no choice keeps their change, and an edit by hand can. */
+  readonly handEdit?: EditPlace | undefined;
+  /** Set if neither can: what then follows from the `restoration`, as a sentence. */
+  readonly deadEnd?: string | undefined;
+  /** Set if no choice keeps their change: the command that puts it back after the apply. */
   readonly restoration?: AdvisedCommand | undefined;
   readonly chosen: Intent | undefined;
+}
+
+export interface EditPlace {
+  readonly file: string;
+  /** Starts at 1. */
+  readonly line: number;
+  /** The chart value from which a text is built, if that is the place. */
+  readonly valueName?: string | undefined;
 }
 
 export interface Resolution extends Preview {

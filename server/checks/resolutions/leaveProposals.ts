@@ -15,7 +15,7 @@ import { canForgetField } from "../rules/advice/lastApplied.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { isSuppliedByCluster } from "./leaveField.ts";
 import type { Dispute, Steps, WriterBehavior } from "./model.ts";
-import { judgeRemoval, type Removability } from "./removability.ts";
+import { findMovableVariable, judgeRemoval, type Removability } from "./removability.ts";
 import { concernsRemoval } from "./removal.ts";
 import { listFellowPlaceholders, needsSecretKeyInFile } from "./secretPlaceholders.ts";
 import { explainSharedRemoval } from "./sharedTexts.ts";
@@ -104,7 +104,18 @@ function proposeRemoval(dispute: Dispute): readonly Steps[] {
     ...(loss !== undefined && { liveChange: { kind: "forget", paths: [path] } }),
   });
   const removal = remove(dispute.field.path);
-  return variable === undefined ? [removal] : [{ ...remove(variable), removedPath: variable }, removal];
+  if (variable !== undefined) return [{ ...remove(variable), removedPath: variable }, removal];
+  return loss === undefined ? [removal, ...proposeGivingUpVariable(dispute)] : [removal];
+}
+
+/**
+ * A chart's loop prints a variable whole or not at all. The upgrade deletes one that Helm alone has added, so Helm gives
+ * it up first. A controller could take it back before the edit arrives.
+ */
+function proposeGivingUpVariable({ snapshot, field }: Dispute): readonly Steps[] {
+  const path =
+    snapshot.policy?.isCommand && snapshot.policy.release ? findMovableVariable(snapshot, field.path) : undefined;
+  return path === undefined ? [] : [{ leaving: "removal", removedPath: path, liveChange: { kind: "disown", path } }];
 }
 
 /** A removal that works is a choice even if the files lose items with it, or nobody is left to update the field. */

@@ -82,7 +82,7 @@ export interface Proposal {
    * recommended, and never made unasked.
    */
   readonly isLastResort?: true;
-  /** Set if a chart prints the live flags in another order. */
+  /** Set if a chart prints the live flags in another order, or the live text in another layout. */
   readonly movesFlags?: true;
   /** Set if the first apply without the field resets it, until the other manager writes again. */
   readonly resetsOnce?: true;
@@ -110,6 +110,8 @@ export type LiveChange =
   | { readonly kind: "forget"; readonly paths: readonly FieldPath[]; readonly except?: readonly FieldPath[] }
   /** Takes a field out of the managedFields entries of edits by hand. */
   | { readonly kind: "free"; readonly path: FieldPath }
+  /** Takes a list item out of the applier's own entry, so that a server-side apply without the item leaves it. */
+  | { readonly kind: "disown"; readonly path: FieldPath }
   | { readonly kind: "retire"; readonly entries: readonly ManagedFieldsEntry[] }
   /** Lets the manifest's field at or below `path` replace the live field that excludes it. */
   | { readonly kind: "exchange"; readonly path: FieldPath }

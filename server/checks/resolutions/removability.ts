@@ -213,17 +213,21 @@ export function findEmptiedVariable({ object, kind }: Snapshot, path: FieldPath)
   return item.size === 2 && item.has("name") && isWholeSource ? itemPath : undefined;
 }
 
+/** A variable such as $(DB_HOST) is expanded only if its item comes earlier, and the apply may move an item it lacks. */
+export function findMovableVariable(snapshot: Snapshot, path: FieldPath): FieldPath | undefined {
+  const itemPath = findEmptiedVariable(snapshot, path);
+  const variables = itemPath && valueAtPath(snapshot.object.value, itemPath.slice(0, -1), snapshot.kind.type);
+  return someString(variables ?? null, (text) => text.includes("$(")) ? undefined : itemPath;
+}
+
 function findKeptVariable(
   snapshot: Snapshot,
   { path, managers }: FieldToLeave,
   loss: LiveLoss | undefined,
 ): FieldPath | undefined {
-  const { applier, object, kind } = snapshot;
-  const itemPath = findEmptiedVariable(snapshot, path);
+  const { applier } = snapshot;
+  const itemPath = findMovableVariable(snapshot, path);
   if (itemPath === undefined || !applier.decided) return undefined;
-  // A variable such as $(DB_HOST) is expanded only if its item comes earlier, and the apply may move an item it lacks.
-  const variables = valueAtPath(object.value, itemPath.slice(0, -1), kind.type) ?? null;
-  if (someString(variables, (text) => text.includes("$("))) return undefined;
   // A server-side apply deletes an item with all its fields, unless another manager owns the item itself.
   const isKept =
     loss?.isPreventable ?? (applier.with === "server-side" && managers.some(({ fields }) => has(fields, itemPath)));

@@ -13,7 +13,7 @@ import { buildExactRemoval, listFieldsForOwners } from "../rules/advice/lastAppl
 import { getForceFlags, getForceOption } from "../rules/advice/tool.ts";
 import { findCommandHarm } from "../rules/commands/harm.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
-import { planFreeing } from "../rules/retirement/disownFields.ts";
+import { planDisowning, planFreeing } from "../rules/retirement/disownFields.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { planMapReplacement } from "../rules/retirement/mapReplacement.ts";
@@ -50,11 +50,13 @@ type Planner = (snapshot: Snapshot) => AdvisedCommand | undefined;
 function listPlanners(changes: readonly LiveChange[], openPaths: readonly FieldPath[] | undefined): readonly Planner[] {
   const freedPaths = changes.flatMap((change) => (change.kind === "free" ? [change.path] : []));
   const entries = changes.flatMap((change) => (change.kind === "retire" ? change.entries : []));
+  const disownedPaths = changes.flatMap((change) => (change.kind === "disown" ? [change.path] : []));
   const forgettings = changes.filter((change) => change.kind === "forget");
   const leftovers = changes.flatMap((change) => (change.kind === "remove" ? change.leftovers : []));
   const exchangedPaths = changes.flatMap((change) => (change.kind === "exchange" ? [change.path] : []));
   const planners: Planner[] = [];
   if (freedPaths.length > 0) planners.push((snapshot) => planFreeing(snapshot, freedPaths, openPaths));
+  if (disownedPaths.length > 0) planners.push((snapshot) => planDisowning(snapshot, disownedPaths, () => true));
   if (entries.length > 0)
     planners.push((snapshot) => adviseRetirement(snapshot, planRetirement(snapshot, entries))?.command);
   for (const change of changes) {

@@ -6,6 +6,7 @@ import { isAboutField, listRows } from "../../applyPlan/plan/public.ts";
 import {
   composeResolutionTitle,
   describeAuthor,
+  describeHandEdit,
   introduceRestoration,
   listRemarks,
 } from "../../applyPlan/queries/public.ts";
@@ -41,9 +42,12 @@ export function describeDisputedField(
   // The rows name the other manager, so only the user's own part in the change is news.
   const hasOwnPart = dispute.changedBy !== "them" && dispute.changedBy !== "unknown";
   const author = hasOwnPart || options.isVerbose ? describeAuthor(dispute) : undefined;
+  // Without a choice, the restoring command follows, and says the same.
+  const deadEnd = dispute.resolutions.length > 0 ? dispute.deadEnd : undefined;
   const sentences = [
     ...(author === undefined ? [] : [author]),
     ...[...dispute.failures].map(([intent, reason]) => `Not possible: ${intent}, since ${reason}`),
+    ...(deadEnd === undefined ? [] : [deadEnd]),
   ];
   // The advice and the suggested roles hold text to copy, which must stay on one line.
   const linesToCopy = [
@@ -67,12 +71,15 @@ export function describeRestoration({ dispute }: DisputedField, indent = "  "): 
   return [`${indent}${introduceRestoration(dispute)}:`, `${indent}  ${dispute.restoration.line}`].map(sanitizeLine);
 }
 
-/** The choice that is left if no edit can keep their change. It has no steps, so it is no intent. */
+/** The choice that is left if no safe edit keeps their change. It has no steps, so it is no intent. */
 export function describeEditByHand(field: DisputedField, lead: string, options: ResolveTextOptions): readonly string[] {
-  if (field.dispute.restoration === undefined) return [];
-  const { plan, finding } = field;
-  const place = finding.flag ?? `${options.getFileName(finding.file)}:${findLineNumber(plan, finding)}`;
-  return formatProse(lead, `Edit by hand: start at ${place}, and run resolve again`, options);
+  const { handEdit } = field.dispute;
+  if (handEdit === undefined) return [];
+  return formatProse(
+    lead,
+    `${describeHandEdit(handEdit, options.getFileName(handEdit.file))}, and run resolve again`,
+    options,
+  );
 }
 
 /** One choice after its `lead`, with what it causes. */
@@ -109,7 +116,10 @@ function formatFieldRows(field: LeftOutField, options: ResolveTextOptions): read
   const { plan, finding } = field;
   const planned = plan.objects.find(({ findings }) => findings.includes(finding));
   const rows = (planned === undefined ? [] : listRows(planned)).filter(({ path }) => isAboutField(finding, path));
-  const place = finding.flag ?? locateFinding(field, options);
+  const { handEdit } = finding.dispute ?? {};
+  const place = handEdit
+    ? `${options.getFileName(handEdit.file)}:${handEdit.line}`
+    : (finding.flag ?? locateFinding(field, options));
   const sentence = [rows.length === 0 && place, describeBesideRows(finding)].filter(Boolean).join(": ");
   return [
     ...formatRows(nameRows(rows.map((row) => ({ ...row, place, rank: rankFinding(finding) }))), options),

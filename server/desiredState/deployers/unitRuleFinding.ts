@@ -18,8 +18,10 @@ export interface UnitRuleFinding extends FindingStatement, Partial<SourceLocatio
   readonly refusedFile?: string;
 }
 
-/** A quick fix that edits the finding's own file. */
+/** A quick fix that edits one file. */
 export interface TextFix {
+  /** By default, the finding's own file. */
+  readonly file?: { readonly path: string; readonly text: string };
   readonly id: string;
   readonly title: string;
   readonly edits: readonly TextEdit[];

@@ -120,6 +120,8 @@ export interface Rendering {
   /** Set if the release does not fit into the Secret in which Helm stores it. */
   readonly oversizedRelease?: OversizedRelease;
   readonly postRenderer?: PostRenderer;
+  /** For a kustomization: the overrides that a fix has written into it. A trial has none. */
+  readonly overrides?: readonly OverlayOverride[];
   /** The major version of the Helm that rendered the chart. */
   readonly helmMajor?: number;
 }
@@ -148,6 +150,14 @@ export interface PatchEntry {
   /** Of the chart's values that the patch overrode when it was written. */
   readonly recordedDigest: string | undefined;
   readonly objects: readonly PatchedChartObject[];
+}
+
+/** A marked entry of an overlay. For one of `images`, `target` is the whole entry, and `patch` has the marked keys. */
+export interface OverlayOverride extends Omit<PatchEntry, "objects"> {
+  readonly file: string;
+  readonly section: "patches" | "images";
+  /** The objects that it may change, as they are without any override. */
+  readonly objects: readonly RenderedObject[];
 }
 
 /** What one patch does to one of the chart's objects. */
@@ -249,6 +259,15 @@ export interface PrintedField {
   /** For a list: its first items, as far as no value can move them. */
   readonly fixedItems: readonly { readonly isConstant: boolean }[];
   readonly loops: readonly PrintingLoop[];
+  /** Where its lines are, if it has a line with its key. */
+  readonly block?: {
+    /** In which its entries or lines are printed. Undefined if it has none, or the template does not say. */
+    readonly column: number | undefined;
+    /** The end of its last line in the template. */
+    readonly end: number;
+    /** Whether the dot is the entry of a `range` there. */
+    readonly isDotAnEntry: boolean;
+  };
 }
 
 /** A `range` over a value. */

@@ -30,6 +30,7 @@ export {
   splitDottedKeys,
 } from "./helm/valueFlags.ts";
 export { startsWithKeys, unknownValuePlaceholder } from "./helm/values.ts";
+export { withoutPin } from "./kustomize/overrides.ts";
 export { createSharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
 export {
   getFields,
@@ -52,6 +53,7 @@ export {
   gapCauseByRefusalCode,
   hasFieldSetInFile,
   type NeededFlags,
+  type OverlayOverride,
   type OverriddenField,
   type PatchEntry,
   type PatchedChartObject,

@@ -1,5 +1,6 @@
 /** Builds the review's rows: one for each change of another manager, each notice, and each uncontested field. */
 
+import { basename } from "node:path";
 import { equalPaths, type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { labelChoice, labelIntent, removalLabel } from "../../../shared/intents.ts";
 import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
@@ -14,7 +15,7 @@ import {
 } from "../../../shared/protocol/review.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import { introduceRestoration } from "../../applyPlan/queries/public.ts";
+import { describeHandEdit, introduceRestoration } from "../../applyPlan/queries/public.ts";
 import type {
   LocatedUnownedField,
   ReviewedDispute,
@@ -123,11 +124,13 @@ function listChoices({ finding }: ReviewedDispute, partners: readonly ReviewedDi
 
 function listObstacles({ finding }: ReviewedDispute): readonly string[] {
   const { removalObstacle, hasRemovalFailed } = finding.contested ?? {};
+  const { handEdit } = finding.dispute;
   return [
     ...[...finding.dispute.failures]
       .filter(([intent]) => intent !== "leave" || !hasRemovalFailed)
       .map(([intent, reason]) => `${labelIntent(intent)}: ${reason}`),
     ...(removalObstacle === undefined ? [] : [`${removalLabel}: ${removalObstacle}`]),
+    ...(handEdit === undefined ? [] : [describeHandEdit(handEdit, basename(handEdit.file))]),
   ];
 }
 

@@ -101,9 +101,9 @@ test("a patch names only the items that were changed, and the choice says that t
   expect(await takeTheirs("image", "memory", "value")).toContain("pods restart");
   const { images, patches } = parse(read());
   expect(images).toEqual([{ name: "app", newTag: "2" }]);
-  expect(patches).toHaveLength(1);
-  expect(parse(patches[0].patch).spec.template.spec.containers).toEqual([
-    { name: "app", resources: { limits: { memory: "1Gi" } }, env: [{ name: "MODE", value: "slow" }] },
+  expect(patches.flatMap(({ patch }: { patch: string }) => parse(patch).spec.template.spec.containers)).toEqual([
+    { name: "app", resources: { limits: { memory: "1Gi" } } },
+    { name: "app", env: [{ name: "MODE", value: "slow" }] },
   ]);
   expect(build()).toEqual([withPatchedItemsFirst(edits)]);
 });
@@ -123,7 +123,7 @@ test("a changed argument is patched by its position, which the choice says, and 
 });
 
 test.each(["- path: web.yaml\n", "- path: web.yaml\n  target: {kind: Deployment, name: web}\n"])(
-  "the patch file of %j is extended, and keeps its comment",
+  "the patch file of %j stays as it is, beside the marked overrides",
   async (entry) => {
     const patch =
       "# Production\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: shop}\nspec:\n  paused: false\n";
@@ -132,8 +132,8 @@ test.each(["- path: web.yaml\n", "- path: web.yaml\n  target: {kind: Deployment,
     const files = { "prod/kustomization.yaml": kustomization, "prod/web.yaml": patch };
     const { read, build, takeTheirs } = setUp(files, printLive(web, edits));
     await takeTheirs("memory", "value");
-    expect(read()).toBe(kustomization);
-    expect(read("prod/web.yaml").startsWith(patch)).toBe(true);
+    expect(read().match(/# Digest of the base's own value/g)).toHaveLength(2);
+    expect(read("prod/web.yaml")).toBe(patch);
     expect(build()).toMatchObject([withPatchedItemsFirst(edits)]);
   },
 );
@@ -275,7 +275,7 @@ spec:
   expect(read("prod/web.yaml")).toBe(patch.replace("'fast'", "'slow'"));
 });
 
-test("a patch of version 0.9.0, which names unchanged variables, is extended and keeps their order", async () => {
+test("a patch of version 0.9.0, which names unchanged variables, goes on working beside a new one", async () => {
   const sample = readFileSync(path.join(import.meta.dirname, "../../data/formatV1/overlay-08a14e37.yaml"), "utf8");
   const base = web
     .replace(/ +- name: proxy\n.*\n/, "")
@@ -289,5 +289,9 @@ test("a patch of version 0.9.0, which names unchanged variables, is extended and
   };
   const { build, takeTheirs } = setUp(files, printLive(deployed, [hotfixes[3]]));
   await takeTheirs("value");
-  expect(build()).toEqual([parse(deployed.replace("value: fast", "value: slow"))]);
+  const wanted = parse(deployed.replace("value: fast", "value: slow"));
+  const [container] = wanted.spec.template.spec.containers;
+  const [queue, mode, pool] = container.env;
+  container.env = [mode, queue, pool];
+  expect(build()).toEqual([wanted]);
 });

@@ -1,11 +1,12 @@
-/** The quick fixes that drop, keep or repair an entry of a post-renderer's patches. */
+/** The quick fixes that drop, keep or repair an override that a fix has written, in a post-renderer or an overlay. */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { asMap, isList, listAt, stringAt, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
 import { listItemTests } from "../../../../shared/manifest/itemTests.ts";
 import { removeValueFromYamlText } from "../../../../shared/manifest/keyPaths.ts";
-import { withChartDigest } from "../../../../shared/manifest/postRendererTexts.ts";
+import type { OverriddenSource } from "../../../../shared/manifest/overrideComments.ts";
+import { withDigest, withoutOverrideComments } from "../../../../shared/manifest/overrideComments.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import {
@@ -15,13 +16,21 @@ import {
   type TextFix,
   toTextFix,
 } from "../../../desiredState/deployers/public.ts";
-import type { OverriddenField, PatchEntry, PatchedChartObject } from "../../../desiredState/render/public.ts";
+import type {
+  OverlayOverride,
+  OverriddenField,
+  PatchEntry,
+  PatchedChartObject,
+} from "../../../desiredState/render/public.ts";
+import { withoutPin } from "../../../desiredState/render/public.ts";
 import { rewritePatch } from "../../edits/strategies/patchText.ts";
 import type { MovedItem } from "./movedItems.ts";
 import { mergePinnedText, nameKeptChanges } from "./pinnedTexts.ts";
 
-/** An entry with the text of its patches.yaml. */
+/** An entry with the text of its patches.yaml or kustomization. */
 export interface WrittenEntry {
+  readonly source: OverriddenSource;
+  readonly section: OverlayOverride["section"];
   readonly file: string;
   readonly text: string;
   readonly entry: PatchEntry;
@@ -29,7 +38,8 @@ export interface WrittenEntry {
 
 /** Drops what the entry does to these fields. An entry of version 0.5.0 may keep other changes too, which stay. */
 export function dropPatch(written: WrittenEntry, fields?: readonly OverriddenField[]): readonly TextFix[] {
-  const { text, entry } = written;
+  const { entry } = written;
+  if (written.section === "images") return dropPin(written);
   const isDropped = (index: number): boolean =>
     fields === undefined || entry.recordedDigest !== undefined || fields.some(({ operation }) => operation === index);
   const operations = listAt(entry.patch);
@@ -39,51 +49,96 @@ export function dropPatch(written: WrittenEntry, fields?: readonly OverriddenFie
     kept.some((other) => readPath(other).startsWith(readPath(operation).replace(/\d{1,9}(?:\/name)?$/, "")));
   const edited =
     kept.length === 0
-      ? removeEntry(text, entry.index)
+      ? removeEntry(written)
       : writeOperations(
           written,
           operations.filter((operation) => kept.includes(operation) || isNeededTest(operation)),
         );
   const loss = nameKeptChanges(entry, entry.recordedDigest === undefined ? fields : undefined);
-  return toTextFix(
-    "drop-patch",
-    entry.objects.length === 0 ? "Drop the patch" : `Drop the patch, and lose ${loss}`,
-    text,
-    edited,
-  );
+  const title = entry.objects.length === 0 ? "Drop the patch" : `Drop the patch, and lose ${loss}`;
+  return toFix("drop-patch", title, written, edited);
+}
+
+function dropPin(written: WrittenEntry): readonly TextFix[] {
+  const { text, entry } = written;
+  const { start, end } = entry.range;
+  const bare = text.slice(0, start) + withoutOverrideComments(text.slice(start, end)) + text.slice(end);
+  const hasOwnKeys = asMap(entry.target).size > asMap(entry.patch).size + 1;
+  const edited = hasOwnKeys
+    ? withoutPin(bare, entry)
+    : removeValueFromYamlText(bare, bare.length, ["images", entry.index]);
+  const image = entry.objects[0]?.fields[0]?.chartValue;
+  const title =
+    typeof image === "string" ? `Drop the pin: the cluster gets ${image.split("/").at(-1)}` : "Drop the pin";
+  return toFix("drop-patch", title, written, edited);
+}
+
+/** The finding may stand in another file than the entry. */
+function toFix(
+  id: string,
+  title: string,
+  { file, text }: WrittenEntry,
+  edited: string | undefined,
+): readonly TextFix[] {
+  return toTextFix(id, title, text, edited).map((fix) => ({ ...fix, file: { path: file, text } }));
 }
 
 export const mergeFixId = "merge-patch";
 
 /** Writes the chart's new lines into a patch that pins a whole text. Empty unless its own lines can be told from them. */
 export function mergeIntoPatch(written: WrittenEntry): readonly TextFix[] {
-  const { text, entry } = written;
+  const { entry } = written;
   const merged = mergePinnedText(entry);
   if (merged === undefined) return [];
   const operations = listAt(entry.patch).map((operation) =>
     isTest(operation) ? operation : withEntry(asMap(operation), "value", merged),
   );
   const edited = writeOperations(written, operations);
-  return toTextFix(mergeFixId, "Merge the change into the patch", text, edited && recordDigest(edited, entry));
+  return toFix(
+    mergeFixId,
+    "Merge the change into the patch",
+    written,
+    edited && recordDigest({ ...written, text: edited }),
+  );
 }
 
-function removeEntry(text: string, index: number): string | undefined {
+/** A post-renderer's file must keep its key. */
+function removeEntry({ source, text, entry }: WrittenEntry): string | undefined {
   const isOnlyEntry = listAt(parseYamlDocumentAt(text, text.length)?.value, "patches").length === 1;
-  return isOnlyEntry
+  return isOnlyEntry && source === "chart"
     ? setValueInYamlText(text, text.length, ["patches"], [])
-    : removeValueFromYamlText(text, text.length, ["patches", index]);
+    : removeValueFromYamlText(text, text.length, ["patches", entry.index]);
 }
 
-export function keepPatch({ text, entry }: WrittenEntry): readonly TextFix[] {
-  return toTextFix("keep-patch", "Keep the patch, and report the next change", text, recordDigest(text, entry));
+export function keepPatch(written: WrittenEntry): readonly TextFix[] {
+  return toFix(
+    "keep-patch",
+    `Keep the ${nameEntry(written)}, and report the next change`,
+    written,
+    recordDigest(written),
+  );
 }
 
-/** Records what the chart gives now, so that only its next change is reported. */
-function recordDigest(text: string, entry: PatchEntry): string | undefined {
+export function nameEntry({ section }: WrittenEntry): string {
+  return section === "images" ? "pin" : "patch";
+}
+
+/** Identifies what the chart or the base gives now. Many containers may have one image. */
+export function digestEntry({ section, entry }: WrittenEntry): string {
+  const fields = entry.objects.flatMap((patched) => patched.fields);
+  return digestChartValues(
+    section === "images" ? [...new Map(fields.map((field) => [field.chartValue, field])).values()] : fields,
+  );
+}
+
+/** Records that digest, so that only the next change is reported. */
+function recordDigest(written: WrittenEntry): string | undefined {
+  const { source, section, text, entry } = written;
+  const record = (part: string): string => withDigest(part, source, digestEntry(written));
+  if (section === "images") return text.slice(0, entry.range.start) + record(text.slice(entry.range.start));
   const keys = ["patches", entry.index, "patch"];
   const patchText = String(valueAtKeyPath(parseYamlDocumentAt(text, text.length)?.value, keys));
-  const digest = digestChartValues(entry.objects.flatMap(({ fields }) => fields));
-  return setValueInYamlText(text, text.length, keys, withChartDigest(patchText, digest));
+  return setValueInYamlText(text, text.length, keys, record(patchText));
 }
 
 /** Points the operations at the items' new positions. Empty unless the patch then applies. */
@@ -99,12 +154,7 @@ export function repointPatch(
     .filter((test) => !moved.some((operation) => equalValues(operation, test)));
   const operations = [...missingTests, ...moved];
   if (readPatchEffect(before, operations).failedOperation !== undefined) return [];
-  return toTextFix(
-    "repoint-patch",
-    "Point the patch at its item again",
-    written.text,
-    writeOperations(written, operations),
-  );
+  return toFix("repoint-patch", "Point the patch at its item again", written, writeOperations(written, operations));
 }
 
 /** Finds where the items are that the failing tests of a patch look for. Empty unless each is there exactly once. */

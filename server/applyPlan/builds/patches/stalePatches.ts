@@ -1,4 +1,4 @@
-/** Reports the patches of a release's post-renderer that no longer do what they were written for. */
+/** Reports the overrides in a release's post-renderer or in an overlay that no longer do what they were written for. */
 
 import path from "node:path";
 import { equalValues, isSubsetOf } from "../../../../shared/fieldpath/compare.ts";
@@ -6,17 +6,14 @@ import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { listAt, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
 import { listLeaves } from "../../../../shared/hunks/pairItems.ts";
-import { endOfLine } from "../../../../shared/manifest/lineIndex.ts";
+import { createLineIndex, endOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import { clipToFirstLine } from "../../../../shared/manifest/model.ts";
 import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { formatList, truncate } from "../../../../shared/util/text.ts";
 import { stalePatch } from "../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
-import {
-  digestChartValues,
-  hasUntestedPosition,
-  type UnitFindingDraft,
-} from "../../../desiredState/deployers/public.ts";
+import type { SourceLocation } from "../../../desiredState/deployers/public.ts";
+import { hasUntestedPosition, readPointer, type UnitFindingDraft } from "../../../desiredState/deployers/public.ts";
 import type {
   OverriddenField,
   PatchedChartObject,
@@ -28,21 +25,27 @@ import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
 import type { UnitBuild } from "../builds.ts";
 import { findSameValue } from "../sameObject.ts";
 import { describeMove, findLiveObject, findMovedItem, nameKeys } from "./movedItems.ts";
+import { isOverruled, listOverlayEntries, locateInBase } from "./overlayOverrides.ts";
 import {
+  digestEntry,
   dropPatch,
   findTestedItems,
   keepPatch,
   mergeIntoPatch,
+  nameEntry,
   repointPatch,
   type WrittenEntry,
 } from "./patchFixes.ts";
 import { nameKeptChanges } from "./pinnedTexts.ts";
 
-type Problem = Pick<UnitFindingDraft, "detail" | "advice" | "fixes" | "severity">;
+type Problem = Pick<UnitFindingDraft, "detail" | "advice" | "fixes" | "severity"> & {
+  /** The edited line of a base. By default, the finding stands at the entry. */
+  readonly location?: SourceLocation | undefined;
+};
 
 export function listStalePatches(build: UnitBuild, sources: SnapshotDependencies): readonly UnitFindingDraft[] {
   const { rendering } = build;
-  if (rendering.postRenderer?.state !== "used") return listUnpassedPatches(build);
+  if (rendering.postRenderer?.state === "unused") return listUnpassedPatches(build);
   // While the user types, the entries are those of an earlier text.
   if (rendering.hasPendingEdits) return [];
   const findings = listWrittenEntries(rendering).flatMap((written) => {
@@ -53,8 +56,8 @@ export function listStalePatches(build: UnitBuild, sources: SnapshotDependencies
         findOtherItem(written, patched, () => findLiveObject(build, sources, patched.object.value)),
       ),
     ];
-    return (problems.length > 0 ? problems : findHiddenChange(rendering, written)).map(
-      (problem): UnitFindingDraft => ({
+    return (problems.length > 0 ? problems : findHiddenChange(build, written)).map(
+      ({ location, ...problem }): UnitFindingDraft => ({
         rule: stalePatch,
         verdict: "note",
         // Without its stored values, the chart may render other objects than the upgrade does.
@@ -64,15 +67,20 @@ export function listStalePatches(build: UnitBuild, sources: SnapshotDependencies
         ...problem,
         file,
         range: clipToFirstLine(text, entry.range),
+        ...location,
       }),
     );
   });
+  if (rendering.postRenderer?.state !== "used") return findings;
   return [...findCrlfScript(rendering), ...listRereadValues(build, sources), ...findings];
 }
 
-function listWrittenEntries({ postRenderer, files }: Rendering): readonly WrittenEntry[] {
-  const file = getPostRendererFiles(postRenderer?.folder ?? "").patches;
-  return (postRenderer?.entries ?? []).map((entry) => ({ file, text: files.get(file) ?? "", entry }));
+function listWrittenEntries(rendering: Rendering): readonly WrittenEntry[] {
+  const { postRenderer, files } = rendering;
+  if (postRenderer === undefined) return listOverlayEntries(rendering);
+  const file = getPostRendererFiles(postRenderer.folder).patches;
+  const text = files.get(file) ?? "";
+  return (postRenderer.entries ?? []).map((entry) => ({ source: "chart", section: "patches", file, text, entry }));
 }
 
 function listUnpassedPatches({ rendering: { postRenderer }, unit, name }: UnitBuild): readonly UnitFindingDraft[] {
@@ -141,8 +149,8 @@ function findMissingTarget({ leftOut = [] }: Rendering, written: WrittenEntry): 
   const name = ["kind", "name"].flatMap((key) => stringAt(target, key)?.replaceAll("\\", "") ?? []).join(" ");
   return [
     {
-      detail: `This patch matches nothing: the chart renders no ${truncate(name, 100) || "such object"}`,
-      advice: "If the object has a new name, correct the target. Otherwise drop the patch, which keeps nothing now",
+      detail: `This ${nameEntry(written)} matches nothing: the ${written.source} renders no ${truncate(name, 100) || "such object"}`,
+      advice: `If the ${written.section === "images" ? "image has a new name, correct it here" : "object has a new name, correct the target"}. Otherwise drop the ${nameEntry(written)}, which keeps nothing now`,
       fixes: dropPatch(written),
     },
   ];
@@ -188,11 +196,17 @@ function hasEffectOf(live: Value, { keys, isInsertion, patchValue }: OverriddenF
   return candidates.some((candidate) => isSubsetOf(patchValue, candidate));
 }
 
-function findHiddenChange(rendering: Rendering, written: WrittenEntry): readonly Problem[] {
+function findHiddenChange({ rendering, name }: UnitBuild, written: WrittenEntry): readonly Problem[] {
   const { objects, recordedDigest } = written.entry;
+  if (recordedDigest === digestEntry(written)) return [];
   const overriding = objects.flatMap((patched) =>
-    patched.fields.filter((field) => overridesKnownValue(patched, field)).map((field) => ({ patched, field })),
+    patched.fields
+      .filter((field) => overridesKnownValue(patched, field) && !isOverruled(rendering, patched, field))
+      .map((field) => ({ patched, field })),
   );
+  const [first] = overriding;
+  if (first === undefined) return [];
+  if (written.source === "base") return [reportSwallowedEdit(rendering, name, written, first.patched, first.field)];
   const report = (subject: string, selected: typeof overriding): Problem => {
     const names = selected.map(
       ({ patched: { before }, field }) => `${nameKeys(before, field.keys)} of ${formatKindAndName(before)}`,
@@ -209,11 +223,8 @@ function findHiddenChange(rendering: Rendering, written: WrittenEntry): readonly
       fixes: [...merges, ...keepPatch(written), ...dropPatch(written, fields)],
     };
   };
-  if (overriding.length === 0) return [];
   if (recordedDigest !== undefined)
-    return recordedDigest === digestChartValues(objects.flatMap(({ fields }) => fields))
-      ? []
-      : [report("a change of the chart or of your values does not arrive", overriding)];
+    return [report("a change of the chart or of your values does not arrive", overriding)];
   const defaults = rendering.postRenderer?.defaultObjects;
   const hiding = overriding.filter(
     ({ patched, field }) =>
@@ -222,6 +233,31 @@ function findHiddenChange(rendering: Rendering, written: WrittenEntry): readonly
   return hiding.length > 0
     ? [report("what your values set there does not arrive", hiding)]
     : [{ ...report("a later change there would not be reported", overriding), severity: "hint" }];
+}
+
+function reportSwallowedEdit(
+  rendering: Rendering,
+  unitName: string,
+  written: WrittenEntry,
+  patched: PatchedChartObject,
+  { keys, patchValue }: OverriddenField,
+): Problem {
+  const isPin = written.section === "images";
+  const field = isPin ? "image" : nameKeys(patched.before, keys.at(-1) === "-" ? keys.slice(0, -1) : keys);
+  const pinned = isPin ? ` to ${String(patchValue).split("/").at(-1)}` : "";
+  const location = locateInBase(rendering, patched, keys);
+  const override = `${patchValue === undefined ? "removes" : "pins"} ${field}${pinned}`;
+  return {
+    detail: `${location ? "This edit" : "An edit of the base"} won't reach ${unitName}, which ${override}`,
+    advice: `To let it through, drop the ${nameEntry(written)} in ${formatEntryLine(written)}, which loses ${nameKeptChanges(written.entry)}. To have both, write the edit there too`,
+    fixes: [...mergeIntoPatch(written), ...dropPatch(written), ...keepPatch(written)],
+    location,
+  };
+}
+
+function formatEntryLine({ file, text, entry }: WrittenEntry): string {
+  const { line } = createLineIndex(text).positionAt(entry.range.start);
+  return `${path.basename(path.dirname(file))}/${path.basename(file)}:${line + 1}`;
 }
 
 function warnOfDropping({ entry }: WrittenEntry, fields?: readonly OverriddenField[]): string {
@@ -254,23 +290,35 @@ function hidesOwnValue({ keys, chartValue, patchValue }: OverriddenField, defaul
 
 /** Words the failure of a build that a patch causes, and lists its fixes. Undefined for any other problem. */
 export function explainPatchFailure({ rendering }: RenderedUnit, problem: RenderProblem): Problem | undefined {
-  const written = listWrittenEntries(rendering).find(
-    ({ file, entry }) => file === problem.file && entry.range.start === problem.range.start,
+  const fails = ({ failedOperation }: PatchedChartObject): boolean => failedOperation !== undefined;
+  // An overlay builds without its overrides, so one of those is the cause.
+  const written = listWrittenEntries(rendering).find(({ source, file, entry }) =>
+    source === "base"
+      ? problem === rendering.refusal && entry.objects.some(fails)
+      : file === problem.file && entry.range.start === problem.range.start,
   );
-  const patched = written?.entry.objects.find(({ failedOperation }) => failedOperation !== undefined);
+  const patched = written?.entry.objects.find(fails);
   if (written === undefined || patched === undefined) return undefined;
   const moves = findTestedItems(written.entry, patched);
   const [move] = moves;
   const repairs = move === undefined ? [] : repointPatch(written, patched, moves);
+  const isInOverlay = written.source === "base";
+  const detail = isInOverlay
+    ? `the patch in ${formatEntryLine(written)} no longer finds its place in ${formatKindAndName(patched.before)}`
+    : problem.message;
+  const operation = listAt(written.entry.patch)[patched.failedOperation ?? 0];
+  const keys = readPointer(patched.before, stringAt(operation, "path") ?? "");
+  const listKeys = keys.slice(
+    0,
+    keys.findLastIndex((key) => typeof key === "number"),
+  );
+  const location = isInOverlay ? locateInBase(rendering, patched, [...listKeys, "-"]) : undefined;
   if (move === undefined || repairs.length === 0)
-    return {
-      detail: problem.message,
-      advice: `Correct its paths. ${warnOfDropping(written)}`,
-      fixes: dropPatch(written),
-    };
+    return { detail, advice: `Correct its paths. ${warnOfDropping(written)}`, fixes: dropPatch(written), location };
   return {
-    detail: `${problem.message}: ${describeMove(patched.before, move)}`,
+    detail: `${detail}: ${describeMove(patched.before, move)}`,
     advice: `Write ${move.to} for ${move.from} in its paths`,
     fixes: [...repairs, ...dropPatch(written)],
+    location,
   };
 }

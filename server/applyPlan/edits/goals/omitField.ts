@@ -186,7 +186,7 @@ function omitAfterRendering(scope: SearchScope, field: RenderedField): Promise<S
     isIntended: (changed) => changed.object === object && pathsOverlap(changed.path, path),
     isExact: () => true,
   };
-  const patches = listPostRendererPatches(toRemovalChanges(field), path).map((patch) => ({ ...patch, ...words }));
+  const patches = listPostRendererPatches(toRemovalChanges(field)).map((patch) => ({ ...patch, ...words }));
   return searchPatch(scope, goal, patches);
 }
 

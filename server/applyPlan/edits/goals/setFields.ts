@@ -136,7 +136,7 @@ async function patchAfterRendering(change: PendingChange, failure: NoEdit): Prom
   const isRemoval = field.live === undefined;
   if (snapshot.object.hasMaskedValues && !isRemoval) return failure;
   const changes = isRemoval ? listExactRemoval(change) : listValueChanges(object.value, fixedObject, []);
-  const patches = listPostRendererPatches({ build: unit, object, snapshot, fixedObject, changes }, field.path);
+  const patches = listPostRendererPatches({ build: unit, object, snapshot, fixedObject, changes });
   const patch = await searchPatch(scope, createValueGoal(change), patches);
   if (patch === undefined) return { reason: mentionUnusedPostRenderer(unit, failure.reason) };
   return isFinal(patch) ? patch : { reason: `${patch.reason}, and ${failure.reason}` };

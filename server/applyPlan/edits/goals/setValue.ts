@@ -27,6 +27,7 @@ import { searchEdit } from "../search.ts";
 import { haveSameFlags } from "../strategies/listValues.ts";
 import { dependsOnOrder } from "../strategies/mergePatch.ts";
 import { strategies } from "../strategies/strategies.ts";
+import { haveSameStructure } from "../strategies/textStructure.ts";
 import { listValuesLocations } from "../strategies/valuesLocation.ts";
 import type { PendingChange } from "./fieldChange.ts";
 
@@ -48,11 +49,11 @@ export function createValueGoal(change: PendingChange): Goal {
     unit,
     introduce: () => "the edit that sets it would also",
     isReached: (attempt) =>
-      hasWantedValue(change, readEdited(attempt)) || printsWantedFlags(change, readEdited(attempt)),
+      hasWantedValue(change, readEdited(attempt)) || differsOnlyInLayout(change, readEdited(attempt)),
     isIntended: (changed) => changed.object === object && pathsOverlap(changed.path, field.path),
     isExact: ({ isGuess = false }) => isGuess && !isChart,
     listEffects,
-    // The template decides the order of flags, so no other value would print them as the live object has them. In an
+    // The template decides the order of flags and keys, so no other value would print them as the live object has them. In an
     // overlay, a patch that moves its item outlasts one that goes by position.
     endsSearch: (attempt) =>
       !isChart || isBest(attempt) || (isMinor(attempt) && listEffects(attempt).some(({ needsForce }) => needsForce)),
@@ -115,11 +116,12 @@ function listOverrideEffects(
 }
 
 function listOrderEffects(change: PendingChange, editedObject: Value): readonly Effect[] {
-  const movesFlags = !hasWantedValue(change, editedObject);
-  const listPath = movesFlags ? change.field.path : findReorderedList(change, editedObject);
+  const hasOtherLayout = !hasWantedValue(change, editedObject);
+  const listPath = hasOtherLayout ? change.field.path : findReorderedList(change, editedObject);
   if (listPath === undefined) return [];
-  const order = `the order of ${formatShortFieldPath(listPath)}`;
-  if (movesFlags) {
+  const aspect = hasOtherLayout && typeof change.field.live === "string" ? "the layout and comments" : "the order";
+  const order = `${aspect} of ${formatShortFieldPath(listPath)}`;
+  if (hasOtherLayout) {
     const text = `the chart value that sets it changes ${order}, which needs a forced apply. Use resolve`;
     return [...toFieldEffects([order]), { hazard: "needsFlags", text, needsForce: true }];
   }
@@ -132,10 +134,12 @@ function listOrderEffects(change: PendingChange, editedObject: Value): readonly 
   return toFieldEffects([restarts ? `${order}, which restarts the pods` : order]);
 }
 
-function printsWantedFlags({ unit, snapshot, field }: PendingChange, editedObject: Value): boolean {
-  return (
-    unit.release !== undefined && haveSameFlags(valueAtPath(editedObject, field.path, snapshot.kind.type), field.live)
-  );
+/** A chart prints flags in its own order, and a structured text in its own layout. */
+function differsOnlyInLayout({ unit, object, snapshot, field }: PendingChange, editedObject: Value): boolean {
+  const [before, after] = [object.value, editedObject].map((one) => valueAtPath(one, field.path, snapshot.kind.type));
+  // If the layout is all that they changed, it is what must be kept.
+  const isSameText = haveSameStructure(after, field.live) && !haveSameStructure(before, field.live);
+  return unit.release !== undefined && (isSameText || haveSameFlags(after, field.live));
 }
 
 /**

@@ -19,7 +19,8 @@ export function judgePatch(unit: RenderedUnit, patch: WrittenPatch | undefined):
   if (patch === undefined) return [];
   const isFromChart = unit.release !== undefined || patch.object.chartEntry !== undefined;
   const text = isFromChart ? (explainFedText(unit, patch) ?? explainFedList(unit, patch)) : describeBaseCaveat(patch);
-  return text === undefined ? [] : [{ hazard: isFromChart ? "overreach" : "overridesBase", text }];
+  if (text !== undefined) return [{ hazard: isFromChart ? "overreach" : "overridesBase", text }];
+  return patch.isOverride ? [{ hazard: "pinsInOverlay", text: `the base's value stops counting in ${unit.name}` }] : [];
 }
 
 function describeBaseCaveat(patch: WrittenPatch): string | undefined {

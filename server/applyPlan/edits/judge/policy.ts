@@ -22,6 +22,8 @@ export type Hazard =
   | "overridesChart"
   /** An overlay's patch hides a later change of the base, or fails on it. */
   | "overridesBase"
+  /** An overlay overrides a single value of the base, which a title has room to say. */
+  | "pinsInOverlay"
   /** It gives one use of a YAML anchor a value of its own. */
   | "splitsAlias"
   /** It works only with further flags of the apply. */
@@ -58,6 +60,7 @@ const rulingsByHazard: Readonly<Record<Hazard, Readonly<Record<EditPolicy, Rulin
   pinsValue: { ...never, chosen: "say" },
   overridesChart: { silent: "allow", unasked: "allow", recommended: "say", quickFix: "allow", chosen: "say" },
   overridesBase: { silent: "allow", unasked: "say", recommended: "say", quickFix: "allow", chosen: "say" },
+  pinsInOverlay: { silent: "allow", unasked: "say", recommended: "say", quickFix: "allow", chosen: "say" },
   splitsAlias: { ...never, recommended: "say", chosen: "say" },
   needsFlags: { ...never, recommended: "say", chosen: "say" },
   undoesChange: { ...never, unasked: "allow", quickFix: "allow", chosen: "say" },

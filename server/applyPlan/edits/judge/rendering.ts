@@ -45,7 +45,7 @@ export async function judgeCandidate<Tried extends Candidate>(
   const textEffects = [
     ...judgeSharedFiles(scope.knownUnit, candidate),
     ...judgeTexts(files, scope.knownUnit.rendering),
-    ...judgeTemplateEdits(unit.rendering, candidate.texts),
+    ...(candidate.readsEntry ? [] : judgeTemplateEdits(unit.rendering, candidate.texts)),
     ...judgePatch(unit, candidate.patch),
   ];
   const refusal = findRefusedEffect(textEffects, scope.policy) ?? (await goal.judgeDraft?.(candidate));

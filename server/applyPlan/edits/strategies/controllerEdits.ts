@@ -28,6 +28,7 @@ import { toRemovalChanges } from "./overlayEdits.ts";
 import { printPatch } from "./patchText.ts";
 import { listPatchBodies } from "./postRendererEdits.ts";
 import { toTargetObject } from "./targets.ts";
+import { hasOwnTemplate } from "./templateLine.ts";
 
 export function findFieldHandover(
   { unit, object, keys, snapshot, path: fieldPath }: RenderedField,
@@ -47,7 +48,7 @@ export function findFieldHandover(
 }
 
 export function listDeployerPatches(field: RenderedField): readonly CandidateEdit[] {
-  if (findFieldHandover(field).patch === undefined) return [];
+  if (findFieldHandover(field).patch === undefined || hasOwnTemplate(field.unit, field.object)) return [];
   const fix = toRemovalChanges(field);
   // The overlay's own merge patch has been proposed before.
   const bodies = field.unit.release === undefined ? [listJsonPatchOperations(fix)] : listPatchBodies(fix);

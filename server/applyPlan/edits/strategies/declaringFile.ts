@@ -1,6 +1,4 @@
-import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { isList, isMap, stringAt, type Value, type ValueList } from "../../../../shared/fieldpath/value.ts";
-import { pairItems } from "../../../../shared/hunks/pairItems.ts";
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../shared/manifest/setValue.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -8,10 +6,11 @@ import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { type FieldChange, withLiveValue } from "../../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
 import type { RenderedObject } from "../../../desiredState/render/public.ts";
-import { isWithin } from "../../../io/files/public.ts";
 import type { Candidate, EditedText } from "../candidate.ts";
 import { toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";
+import { isInOwnChart } from "./templateLine.ts";
+import { transferChange } from "./transferChange.ts";
 
 /** Limits the YAML documents in which an edit is tried, since verifying each edit renders the unit. */
 const maxDocuments = 4;
@@ -21,17 +20,18 @@ export function guessDeclaringFileEdits({ unit, object, snapshot, field }: Pendi
 }
 
 export function listDeclaringFileEdits(
-  { release, rendering }: RenderedUnit,
+  unit: RenderedUnit,
   object: RenderedObject,
   snapshot: Snapshot,
   change: FieldChange,
 ): readonly EditedText[] {
+  const { release, rendering } = unit;
   const { type } = snapshot.kind;
   const origin = object.sources.get("");
   const fileText = origin && rendering.files.get(origin.file);
   if (origin === undefined || fileText === undefined || origin.isDeclaration || object.chartEntry !== undefined)
     return [];
-  if (release !== undefined && (release.remote !== undefined || !isWithin(origin.file, release.chart))) return [];
+  if (release !== undefined && !isInOwnChart(unit, object, origin.file)) return [];
   const rendered = valueAtPath(object.value, change.path, type);
   // Do not add a field to the template if the release has its own values: other releases may share the chart.
   if (rendered === undefined && (release?.values.length ?? 0) > 0) return [];
@@ -56,36 +56,6 @@ export function listDeclaringFileEdits(
     return restoredText ? [{ file: origin.file, text: restoredText }] : [];
   });
   return edits.slice(0, maxDocuments);
-}
-
-/**
- * Applies the change from `rendered` to `wanted` to the value as the source file has it (`written`). Undefined if the
- * change touches a part that differs between source and rendering, such as a template's output.
- */
-function transferChange(written: Value | undefined, rendered: Value | undefined, wanted: Value): Value | undefined {
-  if (written === undefined || rendered === undefined) return written === rendered ? wanted : undefined;
-  if (equalValues(written, rendered)) return wanted;
-  if (equalValues(rendered, wanted)) return written;
-  if (isList(written) && isList(rendered) && isList(wanted)) return transferItemChanges(written, rendered, wanted);
-  if (!isMap(written) || !isMap(rendered) || !isMap(wanted)) return undefined;
-  const result = new Map([...written].filter(([key]) => wanted.has(key) || !rendered.has(key)));
-  for (const [key, value] of wanted) {
-    if (rendered.has(key) && equalValues(rendered.get(key) ?? null, value)) continue;
-    const child = transferChange(written.get(key), rendered.get(key), value);
-    if (child === undefined) return undefined;
-    result.set(key, child);
-  }
-  return result;
-}
-
-function transferItemChanges(written: ValueList, rendered: ValueList, wanted: ValueList): Value | undefined {
-  if (written.length !== rendered.length) return undefined;
-  const pairs = pairItems(wanted, rendered, { fallsBackToPosition: true });
-  const items = wanted.map((item, wantedIndex) => {
-    const index = pairs.get(wantedIndex) ?? -1;
-    return transferChange(written[index], rendered[index], item);
-  });
-  return items.every((item) => item !== undefined) ? items : undefined;
 }
 
 interface PlainTemplate {

@@ -8,12 +8,9 @@ import { getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
 import { asMap, isCollection, isList, isMap, listAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { Hunk } from "../../../../shared/hunks/hunks.ts";
 import { type KeyPath, valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import type { ValueNode } from "../../../../shared/manifest/valueNodes.ts";
+import { listNodes } from "../../../../shared/manifest/valueNodes.ts";
 import { deriveValue } from "./knownValues.ts";
-
-interface Node {
-  readonly keys: KeyPath;
-  readonly value: Value;
-}
 
 /** Lists the versions of `values` that may end one difference of the rendered `object`, the likeliest first. */
 export function listEntryEdits(values: Value, object: Value, hunk: Hunk): readonly Value[] {
@@ -24,7 +21,10 @@ export function listEntryEdits(values: Value, object: Value, hunk: Hunk): readon
   if (rendered !== undefined && wanted !== undefined)
     return isCollection(wanted)
       ? []
-      : [...listScalarEdits(values, rendered, wanted, items), ...addOptionalField(values, key, wanted, items)];
+      : [
+          ...listScalarEdits(values, rendered, wanted, items),
+          ...addOptionalField(values, key, wanted, [object, ...items]),
+        ];
   const outerItems = kind === "item" ? items.slice(0, -1) : items;
   // A map's entry counts as an item with its key in it.
   const toItem = (name: string | number, value: Value): Value => (typeof name === "string" ? [name, value] : value);
@@ -45,7 +45,7 @@ export function listEntryEdits(values: Value, object: Value, hunk: Hunk): readon
     .flatMap(({ item, offset, entries }) => entries.slice(0, 2).map((entry) => ({ item, offset, entry })))
     .toSorted((a, b) => b.entry.share - a.entry.share)
     .flatMap(({ item, offset, entry }) => addSibling(values, entry, offset, item, toItem(key, wanted)) ?? []);
-  return [...addOptionalField(values, key, wanted, items), ...asSibling];
+  return [...addOptionalField(values, key, wanted, [object, ...items]), ...asSibling];
 }
 
 /** A field that an item lacks, or has from a default, is most likely set by the key of the same name in its entry. */
@@ -55,10 +55,15 @@ function addOptionalField(
   wanted: Value,
   items: readonly Value[],
 ): readonly Value[] {
-  return (typeof key === "string" ? findEntries(values, items.at(-1) ?? null, items) : [])
-    .filter(({ value }) => isMap(value))
-    .slice(0, 1)
-    .map((entry) => withValueAtKeyPath(values, [...entry.keys, key], wanted));
+  return (typeof key === "string" ? listEnclosingEntries(values, items) : [])
+    .slice(0, 2)
+    .map((keys) => withValueAtKeyPath(values, [...keys, key], wanted));
+}
+
+/** Lists the likeliest entry for each of the `items` around a field, which start with its object. The innermost is first. */
+export function listEnclosingEntries(values: Value, items: readonly Value[]): readonly KeyPath[] {
+  const entries = items.flatMap((item) => findEntries(values, item, items).find(({ value }) => isMap(value)) ?? []);
+  return [...new Map(entries.toReversed().map(({ keys }) => [keys.join("\n"), keys])).values()];
 }
 
 export function toHunkKeys({ path }: Hunk): KeyPath {
@@ -83,12 +88,7 @@ function convert(value: Value, rendered: Value, wanted: Value): Value | undefine
   return isCollection(value) || isCollection(wanted) ? undefined : deriveValue(value, String(rendered), String(wanted));
 }
 
-function listNodes(value: Value, keys: KeyPath = []): readonly Node[] {
-  const children = isCollection(value) ? [...value.entries()] : [];
-  return [{ keys, value }, ...children.flatMap(([key, child]) => listNodes(child, [...keys, key]))];
-}
-
-function listScalarNodes(value: Value): readonly Node[] {
+function listScalarNodes(value: Value): readonly ValueNode[] {
   return listNodes(value).filter((node) => !isCollection(node.value) && node.value !== null && node.value !== "");
 }
 
@@ -117,7 +117,7 @@ function rateContext(values: Value, keys: KeyPath, itemTexts: readonly (readonly
     .reduce<number>((sum, part) => sum + (typeof part === "string" && part ? rateScalar(part, texts) : 0), 0);
 }
 
-interface Entry extends Node {
+interface Entry extends ValueNode {
   /** How much of it the item shows, from 0 to 1. */
   readonly share: number;
 }
@@ -150,7 +150,7 @@ function without(values: Value, keys: KeyPath): Value {
 }
 
 /** Adds the entry that relates to `wanted` as `entry` does to `model`. In a list, it goes `offset` places after it. */
-function addSibling(values: Value, entry: Node, offset: number, model: Value, wanted: Value): Value | undefined {
+function addSibling(values: Value, entry: ValueNode, offset: number, model: Value, wanted: Value): Value | undefined {
   const parentKeys = entry.keys.slice(0, -1);
   const parent = valueAtKeyPath(values, parentKeys);
   const key = entry.keys.at(-1) ?? "";
@@ -172,7 +172,7 @@ function addSibling(values: Value, entry: Node, offset: number, model: Value, wa
 export function imitate(entry: Value, model: Value, wanted: Value): Value | undefined {
   const places = listScalarNodes(model);
   const scalars = listTexts(entry);
-  const usedPlaces = new Set<Node>();
+  const usedPlaces = new Set<ValueNode>();
   function visit(value: Value, name: string | number): Value | undefined {
     if (isCollection(value)) {
       const children = [...value.entries()].flatMap(([key, child]) => {
@@ -183,7 +183,7 @@ export function imitate(entry: Value, model: Value, wanted: Value): Value | unde
       return isList(value) ? children.map(([, child]) => child) : new Map(children);
     }
     const text = String(value ?? "");
-    const rate = (place: Node): number =>
+    const rate = (place: ValueNode): number =>
       4 * rateScalar(text, [String(place.value)]) +
       (usedPlaces.has(place) ? 0 : 0.5) +
       (place.keys.at(-1) === name ? 0.25 : 0);

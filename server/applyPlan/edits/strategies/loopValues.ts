@@ -4,26 +4,22 @@
  */
 
 import { basename } from "node:path";
-import { isCollection, isList, isMap, mapValues, someString, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isCollection, isList, mapValues, someString, type Value } from "../../../../shared/fieldpath/value.ts";
 import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
 import { listLeaves, printContent } from "../../../../shared/hunks/pairItems.ts";
-import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
-import { flagValuesName, type RenderedObject, type ValuesProbe } from "../../../desiredState/render/public.ts";
+import { flagValuesName, type RenderedObject } from "../../../desiredState/render/public.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
 import type { Candidate, CandidateEdit, CandidateTexts, EditedText, RenderedField } from "../candidate.ts";
 import { describeRemoval, toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";
-import { writeValues } from "./chartValues.ts";
 import { guessFirstEntries } from "./emptyLoops.ts";
 import { subtractItems } from "./listValues.ts";
 import { listEntryEdits, toHunkKeys } from "./loopEntries.ts";
+import { readMergedValues } from "./mergedValues.ts";
 import { findPrintedField } from "./templateLine.ts";
-import { listDifferingWrites } from "./tracedValues.ts";
-import type { Guess } from "./valueSlots.ts";
-import { listValuesLocations, type YamlLocation } from "./valuesLocation.ts";
 
 /** Each guess takes a rendering. */
 const maxGuessesPerDifference = 3;
@@ -59,21 +55,10 @@ async function findLoopEdits(
   object: RenderedObject,
   fixedObject: Value,
 ): Promise<readonly EditedText[]> {
-  const probe = unit.release && unit.rendering.probeValues?.();
-  if (probe === undefined) return [];
-  const original = mergeValues(probe);
+  const merged = readMergedValues(unit);
+  if (merged === undefined) return [];
+  const { values: original, write } = merged;
   const wanted = splitTexts(fixedObject);
-  const write = (values: Value): readonly EditedText[] => {
-    // Only a null removes one of the chart's defaults.
-    const writes = listDifferingWrites(original, values, []).map(({ keys, value }) => ({
-      keys,
-      value: value ?? (probe.defaults.has(keys.join("\n")) ? null : undefined),
-    }));
-    return listLocations(unit, probe, writes).flatMap((location) => {
-      const text = writeValues(unit, location, writes);
-      return text === undefined ? [] : { file: location.file, text };
-    });
-  };
   let values = original;
   let rendered = splitTexts(object.value);
   let remainingGuesses = maxGuesses;
@@ -115,30 +100,6 @@ async function findLoopEdits(
     stayingCount++;
   }
   return values === original ? [] : write(values);
-}
-
-/** The values as the templates see them. An empty map overrides nothing, but tells that a loop runs over a map. */
-function mergeValues({ defaults, given, passed }: ValuesProbe): Value {
-  const values = [...defaults.values(), ...given, ...passed];
-  const emptyMaps = values.filter(({ value }) => isMap(value) && value.size === 0);
-  return [...emptyMaps, ...values.filter(({ value }) => !isMap(value))].reduce<Value>(
-    (all, { keys, value }) => withValueAtKeyPath(all, keys, value),
-    new Map(),
-  );
-}
-
-/** Helm replaces a list, so a copy in a later values file would hide the next edit of the file that has it. */
-function listLocations(unit: RenderedUnit, { given }: ValuesProbe, writes: Guess): readonly YamlLocation[] {
-  const keyPaths = writes.map(({ keys }) => keys);
-  const locations = listValuesLocations(unit, keyPaths);
-  const [file, otherFile] = new Set(
-    keyPaths.map((keys) => given.findLast((value) => value.keys.join("\n") === keys.join("\n"))?.file),
-  );
-  const isEarlierFile =
-    unit.release?.values.includes(file ?? "") &&
-    locations.every((last) => last.file !== file && last.file !== flagValuesName);
-  if (file === undefined || otherFile !== undefined || !isEarlierFile) return locations;
-  return [{ file, offset: unit.rendering.files.get(file)?.length ?? 0, keys: [] }, ...locations];
 }
 
 /** Turns each text into a list of its lines, which a loop prints like any other items. */

@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import {
   fromPlainJson,
   isCollection,
@@ -14,18 +15,20 @@ import {
 } from "../../../../shared/fieldpath/value.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
+import { findDigest } from "../../../../shared/manifest/overrideComments.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { jsonPointerToFieldPath } from "../../../../shared/typed/atPath.ts";
 import { truncateStart } from "../../../../shared/util/text.ts";
 import { fitFieldIntoTitle } from "../../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
-import { type ObjectSelector, readIdentity } from "../../../desiredState/deployers/public.ts";
+import { type ObjectSelector, readIdentity, readPatchEffect } from "../../../desiredState/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../desiredState/render/public.ts";
 import { isWithin } from "../../../io/files/public.ts";
 import type { CandidateTexts, EditedText } from "../candidate.ts";
 import type { OverlayChanges, OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "../renderedFix.ts";
 import { listJsonPatchOperations } from "./jsonPatch.ts";
 import { extendMergePatch, type PatchedObject } from "./mergePatch.ts";
+import { canBeMarked, overridesBase, printMarkedPatch } from "./overrideMarks.ts";
 import { printPatch, rewritePatch } from "./patchText.ts";
 import {
   findOverlayDocument,
@@ -61,8 +64,9 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateT
 }
 
 /**
- * Writes the changes into the overlay's one strategic merge patch for the object, or else into its one JSON patch. It is
- * not checked whether something that runs later overrides them. Only a caller that tells of the restart lets items move.
+ * Writes the changes as a strategic merge patch, or else as a JSON patch. An override of the base gets a marked entry of
+ * its own, and anything else goes into the user's patch for the object. It is not checked whether something that runs
+ * later overrides them. Only a caller that tells of the restart lets items move.
  */
 export function writeOverlayPatch(
   fix: OverlayChanges,
@@ -90,15 +94,26 @@ export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts
   if (overlay === undefined) return undefined;
   const { target } = selectObject(fix, overlay);
   const operations = listJsonPatchOperations(fix);
-  return withPatch(appendPatch(overlay, { target, patch: printPatch(operations) }, texts), fix, operations);
+  return withPatch(appendPatch(overlay, { target, patch: printEntry(fix, operations) }, texts), fix, operations);
 }
 
-function withPatch(
+export function withPatch(
   edited: EditedText | undefined,
-  { object, changes }: OverlayChanges,
+  fix: OverlayChanges,
   operations: readonly Value[],
 ): EditedText | undefined {
-  return edited && { ...edited, patch: { object, changes, operations } };
+  const { object, changes } = fix;
+  return edited && { ...edited, patch: { object, changes, operations, isOverride: overridesBase(fix) } };
+}
+
+/** A kept addition that goes by position is marked too, so that its failure can be explained and repaired. */
+function needsMark(fix: OverlayChanges, operations: readonly Value[] = []): boolean {
+  const names = operations.map((operation) => stringAt(operation, "op"));
+  return (overridesBase(fix) || (names.includes("test") && names.includes("add"))) && canBeMarked(fix);
+}
+
+function printEntry(fix: OverlayChanges, patch: Value): string {
+  return needsMark(fix, listAt(patch)) ? printMarkedPatch(fix, "base", patch) : printPatch(patch);
 }
 
 /** How a patch selects the object. */
@@ -204,6 +219,7 @@ function unwrapRemoteBaseSource(source: FieldSource | undefined): FieldSource | 
 /** A patch of the overlay. For an inline one, `keys` lead to the string that holds it. */
 interface OverlayPatch extends LocatedYamlValue {
   readonly target: Value | undefined;
+  readonly isMarked?: boolean;
 }
 
 /** Adds the changes to the overlay's existing strategic merge patch for the object, if there is one. */
@@ -215,7 +231,7 @@ function extendExistingPatch(
   texts: CandidateTexts,
 ): EditedText | undefined {
   const patch = listPatches(overlay, texts).findLast(
-    (other) => isMap(other.value) && selectsOnlyObject(fix, selection, other),
+    (other) => isMap(other.value) && selectsOnlyObject(fix, selection, other) && mayTake(other, fix),
   );
   if (patch === undefined) return undefined;
   // A list item from another patch of the overlay may be added only after this patch has run.
@@ -223,6 +239,13 @@ function extendExistingPatch(
     file === patch.file || file === fix.object.sources.get("")?.file || !isWithin(file, path.dirname(overlay.file));
   const value = extendMergePatch({ ...patched, isSetEarlier }, patch.value, fix.changes);
   return value === undefined ? undefined : editPatch(patch, value, texts);
+}
+
+/** A marked patch takes only new values for its own fields, since its digest must go on covering all of them. */
+function mayTake({ isMarked, value }: OverlayPatch, fix: OverlayChanges): boolean {
+  const pointers = readPatchEffect(fix.object.value, value).fields.map(({ keys }) => toJsonPointer(keys));
+  const setsAll = fix.changes.every(({ jsonPointer }) => pointers.includes(jsonPointer));
+  return setsAll || (!isMarked && !needsMark(fix));
 }
 
 function addMergePatch(
@@ -234,7 +257,7 @@ function addMergePatch(
 ): EditedText | undefined {
   const value = extendMergePatch(patched, header, fix.changes);
   if (value === undefined) return undefined;
-  return appendPatch(overlay, { ...(needsTarget && { target }), patch: printPatch(value) }, texts);
+  return appendPatch(overlay, { ...(needsTarget && { target }), patch: printEntry(fix, value) }, texts);
 }
 
 /** Appends to the overlay's JSON patch for the object, unless a later JSON patch may move the items of its lists. */
@@ -250,6 +273,7 @@ function extendJsonPatch(
   };
   const patch = listPatches(overlay, texts).findLast((other) => isList(other.value) && mayReachObject(other));
   if (patch === undefined || !isList(patch.value) || !selectsOnlyObject(fix, selection, patch)) return undefined;
+  if (patch.isMarked || needsMark(fix, listJsonPatchOperations(fix))) return undefined;
   const existing = patch.value;
   const isRepeatedTest = (operation: Value): boolean =>
     stringAt(operation, "op") === "test" && existing.some((other) => equalValues(other, operation));
@@ -286,8 +310,10 @@ function listPatches(overlay: LocatedYamlValue, texts: CandidateTexts): readonly
   return entries.flatMap(({ entry, keys }): readonly OverlayPatch[] => {
     const target = valueAt(entry, "target");
     const inlinePatch = stringAt(entry, "patch");
-    if (inlinePatch !== undefined)
-      return [{ ...overlay, keys, target, value: parseYamlDocumentAt(inlinePatch, inlinePatch.length)?.value ?? null }];
+    if (inlinePatch !== undefined) {
+      const value = parseYamlDocumentAt(inlinePatch, inlinePatch.length)?.value ?? null;
+      return [{ ...overlay, keys, target, value, isMarked: findDigest(inlinePatch) !== undefined }];
+    }
     const file = getPath(entry);
     // One file may patch several objects, through several entries.
     const isListedOnce = entries.every((other) => other.entry === entry || getPath(other.entry) !== file);

@@ -1,10 +1,9 @@
 /**
  * Writes a change into the post-renderer of a release of Helm or helmfile, and creates that post-renderer if need be.
- * It is the last resort, for a field that neither a value nor a template of the user's can change.
+ * It is the last resort, for a field of a vendor's chart that no value can change.
  */
 
 import path from "node:path";
-import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import {
   fromPlainJson,
   isCollection,
@@ -16,20 +15,15 @@ import {
 import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import {
-  composePatchOrigin,
   emptyPostRendererPatches,
   postRendererAttributes,
   postRendererPlugin,
   postRendererProgram,
   postRendererScript,
-  withChartDigest,
 } from "../../../../shared/manifest/postRendererTexts.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
-import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
-import { digestChartValues, getToolProfile, readPatchEffect } from "../../../desiredState/deployers/public.ts";
+import { getToolProfile } from "../../../desiredState/deployers/public.ts";
 import { listFlagAssignments, type RenderedObject, type Rendering } from "../../../desiredState/render/public.ts";
 import { getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
 import type { Candidate, CandidateTexts } from "../candidate.ts";
@@ -37,8 +31,9 @@ import type { OverlayChanges } from "../renderedFix.ts";
 import { listJsonPatchOperations } from "./jsonPatch.ts";
 import { extendMergePatch } from "./mergePatch.ts";
 import { appendPatch } from "./overlayPatch.ts";
-import { printPatch } from "./patchText.ts";
+import { printMarkedPatch } from "./overrideMarks.ts";
 import { readYamlDocuments, toPatchTarget } from "./targets.ts";
+import { hasOwnTemplate } from "./templateLine.ts";
 
 /** Whether the release has a post-renderer of ours, or can get one. */
 export function canPatchAfterRendering({ unit, rendering: { postRenderer } }: RenderedUnit): boolean {
@@ -75,11 +70,12 @@ export function mentionUnusedPostRenderer({ rendering: { postRenderer } }: Rende
     : reason;
 }
 
-/** Lists the patches that make the changes at `fieldPath`, best first. Empty if the release cannot be patched. */
-export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPath): readonly Candidate[] {
+/** Lists the patches that make the changes, best first. Empty if the release cannot be patched. */
+export function listPostRendererPatches(fix: OverlayChanges): readonly Candidate[] {
   const { build, object, snapshot, changes } = fix;
   const { postRenderer, files } = build.rendering;
-  if (postRenderer === undefined || !canPatchAfterRendering(build) || overridesFlag(fix)) return [];
+  if (postRenderer === undefined || !canPatchAfterRendering(build)) return [];
+  if (hasOwnTemplate(build, object) || overridesFlag(fix)) return [];
   const { patches } = getPostRendererFiles(postRenderer.folder);
   const newTexts = postRenderer.state === "absent" ? createPostRenderer(build, postRenderer.folder) : new Map();
   if (newTexts === undefined) return [];
@@ -88,9 +84,7 @@ export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPat
   if (document === undefined) return [];
   const target = toPatchTarget(build, object, snapshot, undefined);
   return listPatchBodies(fix).flatMap((patch) => {
-    const digest = digestChartValues(readPatchEffect(object.value, patch).fields);
-    const text = withChartDigest(`${describeOrigin(snapshot, fieldPath)}\n${printPatch(patch)}`, digest);
-    const patched = appendPatch(document, { target, patch: text }, texts);
+    const patched = appendPatch(document, { target, patch: printMarkedPatch(fix, "chart", patch) }, texts);
     if (patched === undefined) return [];
     // Of a helmfile, only this release's entry changes.
     return {
@@ -121,16 +115,6 @@ export function listPatchBodies(fix: OverlayChanges): readonly Value[] {
   const isRemoval = changes.every(({ value }) => value === undefined);
   const inPlace = merge(!isRemoval);
   return [inPlace, operations, inPlace ? undefined : merge(true)].filter((patch) => patch !== undefined);
-}
-
-/** A removal in the cluster leaves no manager, and so dates from today at the latest. */
-function describeOrigin(snapshot: Snapshot, fieldPath: FieldPath): string {
-  const { live, kind, now } = snapshot;
-  const holders = live.state === "live" ? listOwnersAtOrBelow(live.live, fieldPath, kind.type) : [];
-  const writers = listOtherHolders(snapshot, { holders });
-  const times = writers.flatMap(({ time }) => time ?? []);
-  const time = times.sort().at(-1) ?? (now === undefined ? undefined : new Date(now).toISOString());
-  return composePatchOrigin([...new Set(writers.map(({ manager }) => manager))], time);
 }
 
 /** Whether the patch may replace what `--set` gives, such as a pipeline's image tag. No later deploy would arrive. */

@@ -8,8 +8,10 @@ import { listDeployerPatches } from "./controllerEdits.ts";
 import { guessDeclaringFileEdits } from "./declaringFile.ts";
 import { guessLoopValues, listLoopRemovals } from "./loopValues.ts";
 import { listOverlayEdits } from "./overlayEdits.ts";
+import { guessTextStructures } from "./structuredTexts.ts";
 import { listAnnotationEdits } from "./templateAnnotation.ts";
 import { guessTemplateLiterals } from "./templateLiterals.ts";
+import { listTemplateValueEdits } from "./templateValues.ts";
 import { listTracedEdits } from "./tracedEdits.ts";
 
 export interface Strategy {
@@ -28,10 +30,12 @@ export const strategies: readonly Strategy[] = [
   { omit: listWebhookPolicyEdits },
   { omit: listValueRemovals },
   { omit: listItemRemovals },
+  { set: guessTextStructures },
   { set: guessChartValues, omit: listValueEdits },
   { set: guessLoopValues, omit: listLoopRemovals },
   { set: (change) => change.searchOmission() },
   { set: guessDeclaringFileEdits, omit: listDeployerPatches },
   { set: guessTemplateLiterals, omit: listTemplateEdits },
   { set: listAnnotationEdits },
+  { set: listTemplateValueEdits },
 ];

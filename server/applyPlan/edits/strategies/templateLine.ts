@@ -1,6 +1,7 @@
 /** Finds the line of a template that prints a field. */
 
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
@@ -21,18 +22,38 @@ export interface OwnTemplateLine {
  * `toYaml`.
  */
 export function findOwnTemplateLine(
-  { release, rendering }: RenderedUnit,
+  unit: RenderedUnit,
   object: RenderedObject,
   source: FieldSource | undefined,
   name: string,
 ): OwnTemplateLine | undefined {
   const line = source?.writtenBy ?? source;
-  const text = line && rendering.files.get(line.file);
-  if (line?.key === undefined || text === undefined || release === undefined) return undefined;
-  if (release.remote !== undefined || object.sources.get("")?.isDeclaration || !isWithin(line.file, release.chart))
-    return undefined;
+  const text = line && unit.rendering.files.get(line.file);
+  if (line?.key === undefined || text === undefined || !isInOwnChart(unit, object, line.file)) return undefined;
   const isOwnLine = [name, `"${name}"`, `'${name}'`].includes(text.slice(line.key.start, line.key.end));
   return isOwnLine ? { file: line.file, text, key: line.key, value: line.value } : undefined;
+}
+
+/** Like `findOwnTemplateLine`, for the field at `keys`. */
+export function findLineAt(unit: RenderedUnit, object: RenderedObject, keys: KeyPath): OwnTemplateLine | undefined {
+  return findOwnTemplateLine(unit, object, object.sources.get(toJsonPointer(keys)), String(keys.at(-1)));
+}
+
+/** Whether a file belongs to the object's chart, and that chart is neither fetched nor packed. */
+export function isInOwnChart({ release }: RenderedUnit, object: RenderedObject, file: string): boolean {
+  const isLocal = release !== undefined && release.remote === undefined;
+  return isLocal && !object.sources.get("")?.isDeclaration && isWithin(file, release.chart);
+}
+
+/**
+ * Whether the object's template is the place for an edit: it is the user's, no generator overwrites it, and its deployer
+ * does not wait for a new version of the chart.
+ */
+export function hasOwnTemplate(unit: RenderedUnit, object: RenderedObject): boolean {
+  const file = object.sources.get("")?.file ?? "";
+  const { identity } = unit.release ?? {};
+  const waitsForVersion = identity !== undefined && identity.versionSuffix !== "revision";
+  return isInOwnChart(unit, object, file) && !isGeneratedFile(unit.rendering.files.get(file)) && !waitsForVersion;
 }
 
 /** A line's value without its quotes and its comment. `start` is its offset in the template. */

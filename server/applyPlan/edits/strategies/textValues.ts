@@ -1,5 +1,5 @@
 /**
- * Guesses the chart values that end up inside a text or a list, such as one line of a configuration file. Tracing does
+ * Guesses the scalars and texts of the values that end up inside a text or a list, such as a port in a script. Tracing does
  * not follow a value there, so each line that differs is matched against the values that the release has.
  */
 
@@ -116,9 +116,7 @@ function appearsIn(line: string, value: Value): boolean {
 function toLineSource(keys: ValueKeys, value: Value, anchor: string, edit: LineEdit): LineSource | undefined {
   const { rendered, wanted } = edit;
   if (isMultiLineText(value)) return { keys, rewrite: (current) => editOwnLine(String(current), anchor, edit) };
-  // Null also removes an entry that the chart's defaults have.
-  if (wanted === undefined) return anchor.includes(keys.at(-1) ?? "") ? { keys, rewrite: () => null } : undefined;
-  if (rendered === undefined) return readSibling(keys, value, anchor, wanted);
+  if (rendered === undefined || wanted === undefined) return undefined;
   const derived = deriveValue(value, rendered, wanted);
   return derived === undefined ? undefined : { keys, rewrite: () => derived };
 }
@@ -155,27 +153,6 @@ function editOwnLine(text: string, anchor: string, { rendered, wanted, neighbour
   const newLines = wanted === undefined ? [] : [wanted.slice(Math.min(addedIndent, Math.max(0, wanted.search(/\S/))))];
   if (rendered !== undefined) return lines.toSpliced(index, 1, ...newLines).join("\n");
   return lines.toSpliced(anchor === neighbours[0] ? index + 1 : index, 0, ...newLines).join("\n");
-}
-
-/** Reads a new line as a further entry of the map that prints its neighbour, in the same layout. */
-function readSibling(keys: ValueKeys, value: Value, neighbour: string, line: string): LineSource | undefined {
-  const key = keys.at(-1) ?? "";
-  const keyStart = neighbour.indexOf(key);
-  const valueStart = neighbour.lastIndexOf(String(value));
-  if (keys.length < 2 || keyStart < 0 || valueStart <= keyStart + key.length) return undefined;
-  const prefix = neighbour.slice(0, keyStart);
-  const separator = neighbour.slice(keyStart + key.length, valueStart);
-  const suffix = neighbour.slice(valueStart + String(value).length);
-  const separatorStart = line.indexOf(separator, prefix.length);
-  if (!line.startsWith(prefix) || !line.endsWith(suffix) || separatorStart < 0) return undefined;
-  const text = line.slice(separatorStart + separator.length, line.length - suffix.length);
-  return { keys: keys.with(-1, line.slice(prefix.length, separatorStart)), rewrite: () => readPrintedScalar(text) };
-}
-
-/** `toYaml` quotes a string that looks like another type, so such a text must become that type. */
-function readPrintedScalar(text: string): Value {
-  if (text === "true" || text === "false") return text === "true";
-  return String(Number(text)) === text && Number.isFinite(Number(text)) ? Number(text) : text.replace(/^"(.*)"$/, "$1");
 }
 
 function combineSources(known: KnownValues, sources: readonly LineSource[]): Guess {

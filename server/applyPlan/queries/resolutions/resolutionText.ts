@@ -17,12 +17,17 @@ import {
 } from "../../../checks/resolutions/public.ts";
 import type { Consequence } from "../../../checks/rules/public.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
-import type { DisputeReport, Resolution } from "../../types/resolutions.ts";
+import type { DisputeReport, EditPlace, Resolution } from "../../types/resolutions.ts";
 
-/** Introduces the command that restores a live value which no file can keep. */
-export function introduceRestoration({ restoration, subject }: DisputeReport): string {
-  const place = restoration?.lacksContext ? " against its cluster" : "";
-  return `No file can keep the live ${subject}. To restore it, run this${place} after the apply`;
+/** Introduces the command that restores a live value which no choice keeps. */
+export function introduceRestoration({ restoration, subject, deadEnd }: DisputeReport): string {
+  const step = `run this${restoration?.lacksContext ? " against its cluster" : ""} after the apply`;
+  return deadEnd === undefined ? `To restore the live ${subject}, ${step}` : `${deadEnd}. To restore it, ${step}`;
+}
+
+/** `fileName` is that of the place, as the reader knows it. */
+export function describeHandEdit({ valueName, line }: EditPlace, fileName: string): string {
+  return `Edit by hand: ${valueName === undefined ? "start" : `the chart builds this text from ${valueName},`} at ${fileName}:${line}`;
 }
 
 /** Such as "Keep mine: apply once with --force-conflicts; the live value is lost". */

@@ -50,7 +50,9 @@ import type { Change } from "../../types/change.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
 import { addressObstacle, describeFight } from "./fights.ts";
+import { describeDeadEnd, findHandEdit } from "./handEdit.ts";
 import type { JointTrialFinder, TriedResolution } from "./jointTrials.ts";
+import { listNeedlessPatches, mentionOverride, writesPostRenderer } from "./overrideChoices.ts";
 import { canAdviseValuesUntried } from "./valuesAdvice.ts";
 
 export interface ResolvedDispute {
@@ -130,9 +132,12 @@ export async function resolveDispute(
   const unasked = needsNoQuestion && request.mayForceUnasked ? "keep-mine" : undefined;
   const followed = recommended !== undefined && mayFollow(recommended) ? recommended : undefined;
   const chosen = (wanted === "recommended" ? (followed ?? fallback) : wanted) ?? unasked;
+  const needless = listNeedlessPatches(passed).filter((intent) => intent !== recommended && intent !== chosen);
   const resolutions = orderChoices(dispute, recommended).flatMap((intent) => {
     const result = passed.get(intent);
-    return result === undefined ? [] : toResolution(objects, result, intent === recommended);
+    return result === undefined || needless.includes(intent)
+      ? []
+      : toResolution(objects, result, intent === recommended);
   });
   const tried = chosen && passed.get(chosen)?.choice;
   const choice = tried && isConsented(tried.proposal, finding, request) ? tried : undefined;
@@ -148,15 +153,21 @@ export async function resolveDispute(
   // Nobody looks after an edit by hand, so leaving the field to its manager does not keep it for a new cluster.
   const keepsTheirs =
     passed.has("take-theirs") || passed.has("merge") || (passed.has("leave") && dispute.behavior !== "hand");
+  const isUnkept = request.tries === "all" && !keepsTheirs;
+  const restoration = isUnkept ? planRestoration(dispute) : undefined;
+  const handEdit = restoration || (isUnkept && failures.has("take-theirs")) ? findHandEdit(target) : undefined;
+  const description = describeDispute(dispute);
   const report: DisputeReport = {
-    ...describeDispute(dispute),
+    ...description,
     hunks: listDisputeHunks(dispute),
     resolutions,
     failures: allFailures,
     needsNoQuestion,
     isRecommendationUnasked: followed !== undefined,
     fight: request.tries === "all" ? describeFight(target, resolutions) : undefined,
-    restoration: request.tries === "all" && !keepsTheirs ? planRestoration(dispute) : undefined,
+    restoration,
+    handEdit,
+    deadEnd: restoration && handEdit === undefined ? describeDeadEnd(target, description.subject) : undefined,
     chosen: choice?.proposal.intent,
   };
   const contested = describeContestedField(dispute, recommended, {
@@ -164,9 +175,12 @@ export async function resolveDispute(
     written: new Map([...passed].map(([intent, result]) => [intent, result.choice.proposal])),
     isEditedInPlace: isEditedInPlace(target.object.scope),
   });
-  const offers = contested?.offers.map((offer) => {
+  const offers = contested?.offers.flatMap((offer) => {
     const result = passed.get(offer.intent);
-    return result === undefined ? offer : { ...offer, needsReview: needsReview(result) };
+    if (needless.includes(offer.intent)) return [];
+    return result === undefined
+      ? offer
+      : { ...mentionOverride(offer, result.choice), needsReview: needsReview(result) };
   });
   // A take-over can replace a premature force. Otherwise the advice stays, and `withSafeAdvice` says to wait.
   const risky = [...listRisky(), ...(recommended === undefined ? [] : prematureIntents)];
@@ -233,7 +247,7 @@ function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
     return true;
   const { resetsOnce, coupled, hiddenPaths } = choice.proposal;
   if (
-    choice.effects.some(({ hazard }) => hazard !== "undoesChange" && hazard !== "overridesChart") ||
+    choice.effects.some(({ hazard }) => !["undoesChange", "overridesChart", "pinsInOverlay"].includes(hazard)) ||
     resetsOnce ||
     (coupled ?? hiddenPaths) !== undefined
   )
@@ -255,7 +269,7 @@ function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
   );
 }
 
-/** Tries an intent's proposals until one passes. */
+/** Tries an intent's proposals until one passes without a post-renderer. Otherwise the first with one is taken. */
 async function tryIntent(
   objects: readonly UnitObject[],
   target: UnitDispute & Pick<Choice, "policy">,
@@ -263,14 +277,17 @@ async function tryIntent(
   earlier: Change | undefined,
 ): Promise<TriedResolution | SimulationFailure> {
   let firstFailure: SimulationFailure | undefined;
+  let firstPatch: TriedResolution | undefined;
   for (const proposal of listProposals(target.dispute, intent)) {
     if (intent === "leave" && needsRuleElsewhere(target)) return explainRuleElsewhere(target.dispute, proposal);
     const trial = await tryChoices(objects, [{ ...target, proposal }], false, earlier);
     if ("failure" in trial) firstFailure ??= trial;
     else if (trial.preview.files.some(({ path }) => isAddress(path))) firstFailure ??= { failure: addressObstacle };
-    else if (trial.choices[0] !== undefined) return { choice: trial.choices[0], trial };
+    else if (trial.choices[0] === undefined) continue;
+    else if (writesPostRenderer(trial.choices[0])) firstPatch ??= { choice: trial.choices[0], trial };
+    else return { choice: trial.choices[0], trial };
   }
-  return firstFailure ?? { failure: "the result of the apply is not known" };
+  return firstPatch ?? firstFailure ?? { failure: "the result of the apply is not known" };
 }
 
 function explainRuleElsewhere(dispute: Dispute, proposal: Proposal): SimulationFailure {
@@ -305,7 +322,7 @@ function toResolution(
     isEditKnown: dispute.authorship.hasOwnEdit || !mayRestoreRemovedPart(dispute),
     pinsValue: hasHazard(choice.effects, "pinsValue"),
     chartCaveat: selectEffects(choice.effects, "overridesChart")[0]?.text,
-    baseCaveat: selectEffects(choice.effects, "overridesBase")[0]?.text,
+    baseCaveat: selectEffects(choice.effects, "overridesBase", "pinsInOverlay")[0]?.text,
     ...(proposal.hiddenPaths && { writesHiddenValue: true }),
     sharedFileCaveat: selectEffects(choice.effects, "otherUnits")[0]?.text,
     coupledPaths,

@@ -19,7 +19,7 @@ import {
 } from "../../../../shared/fieldpath/value.ts";
 import { printContent } from "../../../../shared/hunks/pairItems.ts";
 import { mergeKeysByList } from "../../../../shared/manifest/kustomizeMergeKeys.ts";
-import { readChartDigest } from "../../../../shared/manifest/postRendererTexts.ts";
+import { findDigest } from "../../../../shared/manifest/overrideComments.ts";
 import { type KeyPath, valueAtKeyPath, withoutKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { matchesGoRegexp } from "../../../../shared/schema/pattern.ts";
 import { type LocatedValue, locateValue } from "../../render/locatedValues.ts";
@@ -50,7 +50,7 @@ export function readPatchEntries(document: LocatedValue, objects: readonly Rende
           currentValues.set(object, effect.after);
           return { object, before, ...effect };
         });
-      const recordedDigest = readChartDigest(text);
+      const recordedDigest = findDigest(text)?.digest;
       return { index, range: locateValue(entry).value, target, patch, recordedDigest, objects: patched };
     });
 }

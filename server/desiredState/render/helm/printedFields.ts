@@ -9,6 +9,7 @@ import type { HelmInputs } from "./model.ts";
 import {
   findValueReferences,
   listOpenBlocks,
+  listTemplateActions,
   type ParsedTemplateLine,
   parseTemplate,
   readControlKeyword,
@@ -25,6 +26,7 @@ export function readPrintedField(
   const file = [...templates.values()].find((template) => template.file === path);
   if (file === undefined || range === undefined) return undefined;
   const [keyLine, ...laterLines] = parseTemplate(file).filter(({ end }) => end >= range.start);
+  const earlierActions = listTemplateActions(file).filter(({ end }) => end <= range.start);
   if (keyLine === undefined) return undefined;
   if (![key, `"${key}"`, `'${key}'`].includes(getChartFileText(file).slice(range.start, range.end)))
     return isConstantItem(keyLine, laterLines) ? constantField : undefined;
@@ -37,7 +39,33 @@ export function readPrintedField(
     valueNames: [...new Set(references.map((keys) => keys.join(".")).filter((name) => name !== ""))],
     fixedItems: readsValues(keyLine) ? [] : listFixedItems(body),
     loops: listLoops(laterLines, body.length),
+    block: {
+      column: findColumn(keyLine, body),
+      end: findEnd([keyLine, ...laterLines], lines.length),
+      isDotAnEntry:
+        listOpenBlocks(earlierActions)
+          .map(([action]) => action && readControlKeyword(action))
+          .findLast((keyword) => keyword !== "if") === "range",
+    },
   };
+}
+
+/** The column in which the lines below a key print. */
+function findColumn(keyLine: ParsedTemplateLine, body: readonly ParsedTemplateLine[]): number | undefined {
+  const bodyColumns = body.map((line) =>
+    hasOnlyActions(line) ? readIndentation(line) : line.textWithActionsBlanked.search(/\S/),
+  );
+  return [readIndentation(keyLine), ...bodyColumns].find((column) => Number.isFinite(column));
+}
+
+/** The end of the first `length` lines, and of the conditions and loops that start in them. */
+function findEnd(lines: readonly ParsedTemplateLine[], length: number): number {
+  const actions: TemplateAction[] = [];
+  const last = lines.find((line, index) => {
+    actions.push(...line.actions);
+    return index >= length - 1 && listOpenBlocks(actions).length === 0;
+  });
+  return (last ?? lines[length - 1])?.end ?? 0;
 }
 
 const constantField: PrintedField = { isConstant: true, valueNames: [], fixedItems: [], loops: [] };

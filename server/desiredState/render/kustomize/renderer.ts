@@ -20,8 +20,9 @@ import { markGeneratedReferences } from "./generators.ts";
 import { createChartInflater } from "./helmCharts.ts";
 import { renderWithoutKustomize } from "./inProcess.ts";
 import { type KustomizeLayer, type KustomizeReadOptions, listKustomizeLayers } from "./layerModel.ts";
-import { type ExternalInputs, type KustomizationTree, readKustomizationTree } from "./layers.ts";
+import { type KustomizationTree, readKustomizationTree } from "./layers.ts";
 import { extractTreeWithoutRemotes, listExternalReferences } from "./localPart.ts";
+import { withOverrides } from "./overrides.ts";
 import { createRemoteResourceResolver } from "./remoteEntries.ts";
 import { withUnknownSecretValues } from "./secretInputs.ts";
 import { mapFieldSourcesAsWritten } from "./sources.ts";
@@ -29,6 +30,8 @@ import { mapFieldSourcesAsWritten } from "./sources.ts";
 export interface KustomizeRenderOptions extends KustomizeReadOptions, RenderContext, Omit<IsolationOptions, "signal"> {
   /** Distinguishes cached builds of the same folder that use different overrides. */
   readonly cacheKey?: string;
+  /** Set for the build without the overlay's overrides, which is cached beside the real one. */
+  readonly omitsOverrides?: true;
   /** Whether the workspace is trusted. No program is run until it is. */
   readonly trusted: boolean;
 }
@@ -47,9 +50,8 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
   async function renderTree(
     folder: string,
     options: KustomizeRenderOptions,
-    external: ExternalInputs,
+    tree: KustomizationTree,
   ): Promise<Rendering> {
-    const tree = await readKustomizationTree(folder, options, external);
     const { generatorGaps, unreadSecretInputs } = tree;
     const firstGap = generatorGaps[0] ?? unreadSecretInputs[0]?.problem;
     if (firstGap === undefined) return buildTree(folder, options, tree);
@@ -96,7 +98,7 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
       );
     const rootToBuild = treeWithoutRemotes?.root ?? root;
     // Units that build a folder without deployer edits share one cached build.
-    const buildKey = root.isEditedByDeployer ? `${folder}\n${options.cacheKey}` : folder;
+    const buildKey = [folder, root.isEditedByDeployer && options.cacheKey, options.omitsOverrides].join("\n");
     const { trace = "fields", top } = options;
     const digest = hashBuildInputs([...listKustomizeLayers(root)], files, top);
     const buildAndLocate = (depth: typeof trace): Promise<LocatedObjects> =>
@@ -123,23 +125,37 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
     ]);
   }
 
-  return {
-    async render(folder, options) {
-      const remotes = createRemoteResourceResolver(options);
-      const charts = createChartInflater(helm, options);
-      const toRefusedRendering = (error: unknown): Rendering => {
-        const problem = toRenderProblem(error);
-        const doubt = problem.code === "failed" ? charts.findDoubt(problem) : undefined;
-        return { objects: [], files: new Map(), refusal: withDoubt(problem, doubt) };
-      };
-      peakRenderCount = Math.max(peakRenderCount, ++renderCount);
-      const rendering = await renderTree(folder, options, { remoteResolver: remotes, charts })
-        .finally(() => renderCount--)
-        .then(charts.restoreChartSources, toRefusedRendering);
-      // Helm traces an inflated chart only as far as was asked.
-      return remotes.relocateFetchedSources(charts.hasInflated() ? { ...rendering, isFullyTraced: false } : rendering);
-    },
-  };
+  async function render(folder: string, options: KustomizeRenderOptions): Promise<Rendering> {
+    const remotes = createRemoteResourceResolver(options);
+    const charts = createChartInflater(helm, options);
+    const toRefusedRendering = (error: unknown): Rendering => {
+      const problem = toRenderProblem(error);
+      const doubt = problem.code === "failed" ? charts.findDoubt(problem) : undefined;
+      return { objects: [], files: new Map(), refusal: withDoubt(problem, doubt) };
+    };
+    peakRenderCount = Math.max(peakRenderCount, ++renderCount);
+    const reading = readKustomizationTree(folder, options, { remoteResolver: remotes, charts });
+    const built = await reading
+      .then((tree) => renderTree(folder, options, tree))
+      .finally(() => renderCount--)
+      .then(charts.restoreChartSources, toRefusedRendering);
+    // Helm traces an inflated chart only as far as was asked.
+    const rendering = await remotes.relocateFetchedSources(
+      charts.hasInflated() ? { ...built, isFullyTraced: false } : built,
+    );
+    const tree = options.isTrial || options.omitsOverrides ? undefined : await reading.catch(() => undefined);
+    if (tree === undefined) return rendering;
+    return withOverrides(rendering, tree, (texts) =>
+      render(folder, {
+        ...options,
+        open: new Map([...(options.open ?? []), ...texts]),
+        trace: "fields",
+        omitsOverrides: true,
+      }),
+    );
+  }
+
+  return { render };
 }
 
 function hasReplacements(root: KustomizeLayer): boolean {

@@ -1,0 +1,69 @@
+/** Reads a configuration file as the structure that a chart may have printed it from. */
+
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { isCollection, isList, listAt } from "../../../../shared/fieldpath/value.ts";
+import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
+import { valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { parseDocumentsIfValid } from "../../../desiredState/render/public.ts";
+/** The ways to read a text: as YAML or JSON, as INI or properties with and without types, and as TOML. */
+export const structureReaders: readonly ((text: string) => Value | undefined)[] = [
+  readYaml,
+  (text) => readSections(text, (name) => [name], readPrintedScalar),
+  readIni,
+  (text) => readSections(text, splitTomlKey, (value) => parseDocumentsIfValid("", value)[0]?.value ?? value),
+];
+
+/** Whether two texts differ at most in their layout: the order of their keys, their spacing and their comments. */
+export function haveSameStructure(text: Value | undefined, other: Value | undefined): boolean {
+  if (typeof text !== "string" || typeof other !== "string") return false;
+  return [readYaml, readIni].some((read) => {
+    const structure = read(text);
+    return structure !== undefined && equalValues(structure, read(other) ?? null);
+  });
+}
+
+function readYaml(text: string): Value | undefined {
+  const [document, otherDocument] = parseDocumentsIfValid("", text);
+  return otherDocument === undefined && isCollection(document?.value) ? document.value : undefined;
+}
+
+function readIni(text: string): Value | undefined {
+  return readSections(text, (name) => [name], String);
+}
+
+/** Undefined unless each line is a section, a comment, or a key that its section has only once. */
+function readSections(
+  text: string,
+  splitName: (name: string) => readonly string[],
+  readValue: (text: string) => Value,
+): Value | undefined {
+  let root: Value = new Map();
+  let section: KeyPath = [];
+  for (const line of text.split("\n").map((written) => written.trim())) {
+    if (/^(?:[#;]|$)/.test(line)) continue;
+    const [, brackets, name = ""] = /^(\[\[?)([^[\]]+)\]\]?$/.exec(line) ?? [];
+    const separator = line.indexOf("=");
+    if (brackets === undefined && separator < 1) return undefined;
+    let keys: KeyPath = brackets === undefined ? section : [];
+    for (const key of splitName(brackets === undefined ? line.slice(0, separator).trim() : name)) {
+      // The sections below a repeated one belong to its last item.
+      const parent = valueAtKeyPath(root, keys);
+      keys = isList(parent) ? [...keys, parent.length - 1, key] : [...keys, key];
+    }
+    if (brackets === "[[") keys = [...keys, listAt(valueAtKeyPath(root, keys)).length];
+    if (valueAtKeyPath(root, keys) !== undefined) return undefined;
+    root = withValueAtKeyPath(root, keys, brackets ? new Map() : readValue(line.slice(separator + 1).trim()));
+    if (brackets !== undefined) section = keys;
+  }
+  return root;
+}
+
+function splitTomlKey(name: string): readonly string[] {
+  return (name.match(/"[^"]*"|[^."]+/g) ?? []).map((key) => key.replaceAll('"', ""));
+}
+
+function readPrintedScalar(text: string): Value {
+  if (text === "true" || text === "false") return text === "true";
+  return String(Number(text)) === text && Number.isFinite(Number(text)) ? Number(text) : text;
+}
