@@ -78,7 +78,7 @@ function openManifest(): Session {
         kubeconfig: undefined,
       },
       { roots: [root], liveGlobs: [liveFile] },
-      { variables: {}, stderr: console.error, now: Date.now, cluster: refuseCluster },
+      { cwd: process.cwd(), variables: {}, stderr: console.error, now: Date.now, cluster: refuseCluster },
       undefined,
     ),
   );

@@ -5,9 +5,9 @@ import type { FlagSyntax, Word } from "./flagSyntax.ts";
 export type FlagEffect =
   /** The prediction follows the flag. */
   | "modelled"
-  /** It changes no object: waiting, output, logging, caches. */
+  /** It changes no object: waiting, output, logging. */
   | "none"
-  /** It says how Helm reaches a chart's repository or registry. */
+  /** It says how Helm finds and downloads a chart. The check's own download follows it. */
   | "download"
   /** It overrides a part of the kubeconfig, so the command may reach another cluster, or as another user. */
   | "connection"

@@ -55,13 +55,14 @@ const helmFlags: readonly ToolFlag[] = [
     { name: "labels", short: "l", value: "LABELS", isList: true },
     ...switches("wait-for-jobs", "debug", "verify"),
     ...switches("hide-notes", "hide-secret", "render-subchart-notes"),
-    ...withValues("description", "burst-limit", "qps", "keyring", "repository-cache", "content-cache"),
+    ...withValues("description", "burst-limit", "qps", "keyring"),
     ...withValues("color", "colour"),
   ]),
   ...declareFlags("download", [
     ...switches("plain-http", "insecure-skip-tls-verify", "pass-credentials", "pass-credentials-all"),
     ...credentials("username", "password"),
-    ...withValues("ca-file", "cert-file", "key-file", "registry-config", "repository-config"),
+    ...withValues("ca-file", "cert-file", "key-file"),
+    ...withValues("registry-config", "repository-config", "repository-cache", "content-cache"),
   ]),
   ...declareFlags("connection", [
     ...switches("kube-insecure-skip-tls-verify"),

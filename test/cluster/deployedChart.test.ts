@@ -27,7 +27,7 @@ const createChart = (persistence: boolean) => ({
 });
 
 /** A folder with the chart, and a kubeconfig whose current context has a namespace of its own. */
-async function setUp() {
+async function setUp(helmName: "helm3" | "helm4" = "helm4") {
   const { root, write } = folderWith({
     ".git/config": "",
     "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
@@ -36,7 +36,7 @@ async function setUp() {
   const kubeconfig = path.join(folderWith().root, "config");
   copyFileSync(cluster.kubeconfig, kubeconfig);
   const programs = programsIn(root, { ...cluster, kubeconfig }, inject("deployers"));
-  const environment = { ...createSourceEnvironment(path.join(inject("deployers"), "helm4")), KUBECONFIG: kubeconfig };
+  const environment = { ...createSourceEnvironment(path.join(inject("deployers"), helmName)), KUBECONFIG: kubeconfig };
   const namespace = `deployed-${crypto.randomUUID().slice(0, 8)}`;
   const kubectl = (line: string) => programs.must("kubectl", line.split(" "), { environment });
   await kubectl(`create namespace ${namespace}`);
@@ -46,7 +46,7 @@ async function setUp() {
     namespace,
     kubectl,
     helm: (line: string, variables = {}) =>
-      programs.must("helm4", line.split(" "), { environment: { ...environment, ...variables } }),
+      programs.must(helmName, line.split(" "), { environment: { ...environment, ...variables } }),
     async check(line: string, variables = {}) {
       const args = ["--strict", "--fail-on=data-loss", "-o", "json", ...line.split(" ")];
       const { code, stdout, stderr } = await programs.run("check", args, {
@@ -97,7 +97,7 @@ test("a cached chart is used only while Helm's local index has its digest", asyn
 
 test.each([
   ["repository", startChartRepository, (url: string) => `shop --repo ${url}`],
-  ["registry", startOciRegistry, (url: string) => `${url}/shop`],
+  ["registry", startOciRegistry, (url: string) => `${url}/shop --plain-http`],
 ])("a cached chart is compared with its %s, if that may be asked", async (_, start, toChart) => {
   const [{ helm, check }, server] = await Promise.all([setUp(), start()]);
   await server.publish("shop", "1.0.0", createChart(true));
@@ -106,6 +106,65 @@ test.each([
   expect(await check(upgrade)).toMatchObject(passes);
   await server.publish("shop", "1.0.0", createChart(false));
   expect(await check(upgrade)).toMatchObject(losesData);
+});
+
+test.each([
+  ["helm3", losesData],
+  ["helm4", passes],
+] as const)("a version that is published again is the one that %s takes", async (name, outcome) => {
+  const [{ helm, check, kubectl }, repository] = await Promise.all([setUp(name), startChartRepository()]);
+  repository.publish("shop", "1.0.0", createChart(true));
+  await helm(`repo add acme ${repository.url}`);
+  await helm("install shop acme/shop");
+  const upgrade = "upgrade shop acme/shop --version 1.0.0 --reset-values";
+  expect(await check(`-- helm ${upgrade}`)).toMatchObject(passes);
+  repository.publish("shop", "1.0.0", createChart(false));
+  expect(await check(`-- helm ${upgrade}`)).toMatchObject(outcome);
+  await helm(upgrade);
+  const claims = JSON.parse(await kubectl("get pvc -o json")).items;
+  expect(claims.some(({ metadata }: { metadata: object }) => !("deletionTimestamp" in metadata))).toBe(outcome.passes);
+});
+
+test("the flags that name Helm's own files are followed", async () => {
+  const [{ helm, check }, repository] = await Promise.all([setUp(), startChartRepository()]);
+  repository.publish("shop", "1.0.0", createChart(true));
+  await helm(`repo add acme ${repository.url}`);
+  await helm("install shop acme/shop");
+  repository.publish("shop", "2.0.0", createChart(false));
+  const flags = "--repository-cache indexes --repository-config repositories.yaml";
+  await helm(`repo add other ${repository.url} ${flags}`);
+  expect(await check("-- helm upgrade shop acme/shop --reset-values")).toMatchObject(passes);
+  expect(await check(`-- helm upgrade shop other/shop --reset-values ${flags}`)).toMatchObject(losesData);
+});
+
+test.each(["helm3", "helm4"] as const)(
+  "the login of a command serves %s's download, and is not printed",
+  async (name) => {
+    const [{ helm, check }, repository] = await Promise.all([setUp(name), startChartRepository("robot:planted-login")]);
+    repository.publish("shop", "1.0.0", createChart(false));
+    await helm("install shop chart");
+    for (const chart of [`shop --repo ${repository.url}`, `${repository.url}/shop-1.0.0.tgz`]) {
+      const upgrade = `-- helm upgrade shop ${chart} --reset-values --username robot --password`;
+      const refused = await check(`${upgrade} planted-mistake`);
+      const accepted = await check(`${upgrade} planted-login`);
+      expect(refused).toMatchObject({ passes: false, said: expect.stringContaining("the login was refused") });
+      expect(accepted).toMatchObject({ ...losesData, codes: ["removes-object"] });
+      expect(refused.said + accepted.said).not.toContain("planted");
+    }
+  },
+);
+
+test("a registry on loopback needs --plain-http, as with Helm, even if its chart is cached", async () => {
+  const [{ helm, check }, registry] = await Promise.all([setUp(), startOciRegistry()]);
+  await registry.publish("shop", "1.0.0", createChart(true));
+  await helm("install shop chart");
+  const upgrade = `upgrade shop ${registry.url}/shop --version 1.0.0 --reset-values`;
+  expect(await check(`-- helm ${upgrade} --plain-http`)).toMatchObject(passes);
+  await expect(helm(upgrade)).rejects.toThrow("HTTP response to HTTPS client");
+  expect(await check(`-- helm ${upgrade}`)).toMatchObject({
+    passes: false,
+    said: expect.stringContaining("--plain-http"),
+  });
 });
 
 test("a release is read where HELM_DRIVER says", async () => {

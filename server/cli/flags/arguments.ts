@@ -1,6 +1,6 @@
 /** The option types that the flags shared by the CLI commands are parsed into. */
 
-import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
+import type { DeployCommand, GivenFlag } from "../../../shared/deployCommand/command.ts";
 import type { applyMethods } from "../../../shared/manifest/pathRules.ts";
 import type { MaskingOptions } from "../../../shared/masking/hiddenValues.ts";
 import type { Severity } from "../../../shared/ownership/model/finding.ts";
@@ -112,8 +112,8 @@ export interface ChartFlags {
   readonly version?: string | undefined;
   readonly allowsPrerelease?: boolean | undefined;
   readonly options: ReleaseOptions;
-  /** The names of the passed flags that tell Helm how to download, such as "--username". Their values are not kept. */
-  readonly downloadFlags?: readonly string[];
+  /** Lists the flags that tell Helm how to download. It is a function, so that no dump of the options has a login. */
+  readonly listDownloadFlags?: () => readonly GivenFlag[];
   readonly valuesPolicy?: Release["valuesPolicy"];
   /**
    * If true, infers from the live objects whether Helm applies the chart or kubectl applies the output of

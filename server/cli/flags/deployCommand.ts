@@ -10,6 +10,7 @@ import type {
   HelmDeployCommand,
   KubectlDeployCommand,
 } from "../../../shared/deployCommand/command.ts";
+import { listFlagsWithEffect } from "../../../shared/deployCommand/fields.ts";
 import { type FlagSyntax, splitArguments, toWords } from "../../../shared/deployCommand/flagSyntax.ts";
 import { parseDeployCommand } from "../../../shared/deployCommand/parseCommand.ts";
 import { changeDeployCommand } from "../../../shared/deployCommand/printCommand.ts";
@@ -19,7 +20,7 @@ import { applyMethodFlags, inputFlags, managerFlags } from "./flagGroups.ts";
 import { type ParsedFlags, UsageError } from "./flags.ts";
 import { chartFlags, requireKubeconfigCluster, toOwnFlagName } from "./helmFlags.ts";
 import { type CommandLineContext, startsWithTool } from "./otherCommands.ts";
-import { listToolDefaults } from "./toolDefaults.ts";
+import { listHelmDefaults, listToolDefaults } from "./toolDefaults.ts";
 
 /** Separates this program's arguments from a command of Helm or kubectl. `trailingArgs` are all that follow `--`. */
 export function splitOffCommand(
@@ -47,7 +48,20 @@ export function addDeployCommand(
   requireNoError(effective, ` (with the defaults of ${defaults.source})`);
   requireKubeconfigCluster(effective.connection.overridingFlags, ownFlags);
   const values = effective.action === "apply" ? listKubectlValues(effective) : listHelmValues(effective);
-  return ownFlags.withDeployCommand(command, values);
+  return ownFlags.withDefaults(values, command);
+}
+
+/**
+ * Follows the variables that say as whom Helm connects, where `--helm` or `--helmfile` stands for a command. Those for
+ * the namespace and the context are left to `toWorkspaceOptions`, since a release's own wins over them.
+ */
+export function addHelmVariables(ownFlags: ParsedFlags, { variables }: CommandLineContext): ParsedFlags {
+  if (["helm", "helmfile"].every((name) => ownFlags.getString(name) === undefined)) return ownFlags;
+  const defaults = listHelmDefaults({ ...process.env, ...variables }).map(([name, value]) => `--${name}=${value}`);
+  const { flags = [] } = parseDeployCommand(toWords(["helm", "upgrade", ...defaults])) ?? {};
+  const overridingFlags = listFlagsWithEffect(flags, "connection").map((flag) => `${flag}, from your HELM_ variables,`);
+  requireKubeconfigCluster(overridingFlags, ownFlags);
+  return ownFlags.withDefaults(listEffectiveValues(flags.filter(({ flag }) => flag.name.startsWith("kube-as-"))));
 }
 
 function requireNoError(command: DeployCommand, suffix: string): void {

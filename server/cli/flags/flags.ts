@@ -61,12 +61,12 @@ export class ParsedFlags {
     this.#values = values;
   }
 
-  /** Adds the values that a deploy command gives to this program's flags. A flag before `--` keeps its own. */
-  withDeployCommand(command: DeployCommand, added: readonly (readonly [name: string, value: string])[]): ParsedFlags {
+  /** Adds the values that a deploy command or a variable gives to this program's flags. A given flag keeps its own. */
+  withDefaults(added: readonly (readonly [name: string, value: string])[], command?: DeployCommand): ParsedFlags {
     const values = new Map(this.#values);
     for (const [name, value] of added)
       if (this.list(name).length === 0) values.set(name, [...(values.get(name) ?? []), value]);
-    return new ParsedFlags(this.positionals, values, { command, ownFlags: this });
+    return new ParsedFlags(this.positionals, values, command && { command, ownFlags: this });
   }
 
   list(name: string): readonly string[] {

@@ -86,14 +86,14 @@ export function readChartFlags(chart: string, parsedFlags: ParsedFlags): ChartFl
   const flags = listGivenHelmFlags(parsedFlags);
   requireKubeconfigCluster(listFlagsWithEffect(flags, "connection"), parsedFlags);
   const fields = readHelmFields(flags);
-  const downloadFlags = listFlagsWithEffect(flags, "download");
+  const downloadFlags = flags.filter(({ flag }) => flag.effect === "download");
   return {
     folder: fields.repo === undefined ? chart : `${fields.repo.text.replace(/\/$/, "")}/${chart}`,
     options: toReleaseOptions(fields),
     // A comma may be part of a file's name, which only the disk can tell.
     values: parsedFlags.list("values"),
     postRenderer: findOwnPostRenderer(fields),
-    ...(downloadFlags.length > 0 && { downloadFlags }),
+    ...(downloadFlags.length > 0 && { listDownloadFlags: () => downloadFlags }),
     release: parsedFlags.getString("release"),
     passed: listSetFlags(fields),
     version: fields.version?.text,

@@ -4,7 +4,7 @@ import { splitArguments, toWords } from "../../../shared/deployCommand/flagSynta
 import { parseDeployCommand } from "../../../shared/deployCommand/parseCommand.ts";
 import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { addDeployCommand, splitOffCommand } from "./deployCommand.ts";
+import { addDeployCommand, addHelmVariables, splitOffCommand } from "./deployCommand.ts";
 import { type CliCommand, type CliFlag, isListed, UsageError } from "./flags.ts";
 import { translateHelmSpellings } from "./helmFlags.ts";
 import { formatCommandHelp, formatTopLevelHelp, globalFlags, programName } from "./help.ts";
@@ -45,7 +45,7 @@ export function parseCommandLine(
     const deployCommand = hasTool ? parseDeployCommand(toWords(trailingArgs), context.newerFlags) : undefined;
     if (command.takesDeployCommand && deployCommand === undefined && (hasTool || isCommand(trailingArgs, context)))
       throw new UsageError(describeUnreadCommand(trailingArgs, command.name));
-    if (!hasTool) return { kind: "run", command, options: command.read(parsedFlags) };
+    if (!hasTool) return { kind: "run", command, options: command.read(addHelmVariables(parsedFlags, context)) };
     if (!command.takesDeployCommand || deployCommand === undefined) {
       const names = commands.flatMap(({ name, takesDeployCommand }) => (takesDeployCommand ? name : []));
       throw new UsageError(`${command.name} takes no command after --, only ${formatList(names)} do`);

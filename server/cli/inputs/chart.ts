@@ -83,6 +83,7 @@ export async function resolveReleaseFromFlags(
     flags: [...configured.flags, ...flags.passed],
     postRenderer: flags.postRenderer === undefined ? null : path.resolve(cwd, flags.postRenderer),
     workingFolder: cwd,
+    ...(options.deployCommand?.action === "install" && { operation: "install" }),
     ...(configuredRelease && { rules: configuredRelease.rules }),
     ...(flags.valuesPolicy && { valuesPolicy: flags.valuesPolicy }),
   };

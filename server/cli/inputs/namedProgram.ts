@@ -5,11 +5,13 @@
 
 import { realpathSync } from "node:fs";
 import path from "node:path";
+import { findWord } from "../../../shared/deployCommand/fields.ts";
 import { identifyTool } from "../../../shared/deployCommand/parseCommand.ts";
 import { findKubercVariables } from "../../io/cluster/config/kubercSupport.ts";
 import { findProgramOutsideRoots, findRepositoryRoot, isWithin, toolPathEnvVariables } from "../../io/files/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { startsWithTool } from "../flags/otherCommands.ts";
+import { helmPathVariablesByFlag } from "../flags/toolDefaults.ts";
 import type { CliEnvironment } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 import { findNewerFlags } from "./newerFlags.ts";
@@ -22,7 +24,9 @@ export async function selectPrograms(args: readonly string[], environment: CliEn
   const { cwd } = environment;
   const inputFolders = new Set(args.map((arg) => path.resolve(cwd, arg.slice(arg.indexOf("=") + 1))));
   const words = args.includes("--") ? args.slice(args.indexOf("--") + 1) : [];
-  const [program = ""] = startsWithTool(words, cwd) ? words : [];
+  const usesHelmfile = args.some((arg) => /^--helmfile(?:=|$)/.test(arg));
+  const helmOfHelmfile = usesHelmfile ? { ...process.env, ...environment.variables }.HELMFILE_HELM_BINARY : undefined;
+  const [program = ""] = startsWithTool(words, cwd) ? words : [helmOfHelmfile];
   // Homebrew keeps its programs in a Git repository, which is no input.
   inputFolders.delete(path.resolve(cwd, program));
   const roots = [findRepositoryRoot(cwd) ?? cwd, ...[...inputFolders].flatMap((one) => findRepositoryRoot(one) ?? [])];
@@ -58,12 +62,17 @@ function selectNamedProgram(
  * inside the repository is never run.
  */
 export function createToolEnvironment(
-  { chart, deployCommand }: Pick<CheckOptions, "chart" | "deployCommand">,
-  { variables }: Pick<CliEnvironment, "variables">,
+  { chart }: Pick<CheckOptions, "chart">,
+  { cwd, variables }: Pick<CliEnvironment, "cwd" | "variables">,
 ): NodeJS.ProcessEnv {
   const env = { ...process.env, ...variables };
   if (chart !== undefined) env[toolPathEnvVariables.helm] ||= findProgramOutsideRoots("helm", [], env);
-  const repositoryCache = deployCommand?.flags.findLast(({ flag }) => flag.name === "repository-cache")?.value;
-  if (typeof repositoryCache === "string") env.HELM_REPOSITORY_CACHE = repositoryCache;
+  for (const [flag, variable] of helmPathVariablesByFlag) {
+    const given = findWord(chart?.listDownloadFlags?.() ?? [], flag);
+    if (given !== undefined) env[variable] = given.text;
+  }
+  // Helm downloads in a folder of its own.
+  for (const variable of [...helmPathVariablesByFlag.values(), "HELM_CACHE_HOME", "HELM_CONFIG_HOME"])
+    if (env[variable]) env[variable] = path.resolve(cwd, env[variable]);
   return env;
 }

@@ -201,7 +201,7 @@ async function planWithSavedLiveFiles(
   };
   const kuberc = readKubercForRun(environment);
   for (const note of noteKubercDefaults(options, kuberc)) (request.onNote ?? printNote)(note);
-  const workspaceOptions = toWorkspaceOptions(options, filesOptions, environment, kuberc, subject.remoteChart);
+  const workspaceOptions = toWorkspaceOptions(options, filesOptions, environment, kuberc, subject);
   const service = openOwnershipService({
     ...workspaceOptions,
     catalog: { ...workspaceOptions.catalog, ...request.renderCaches },
@@ -352,16 +352,10 @@ async function planWithSavedLiveFiles(
 }
 
 /** Words the flags that are accepted, and not followed. */
-function listFlagWarnings({ chart, fetch, deployCommand }: CheckOptions): readonly string[] {
-  const { downloadFlags } = chart ?? {};
-  const lenientWarnings = (deployCommand?.lenientFlags ?? []).map(
+function listFlagWarnings({ deployCommand }: CheckOptions): readonly string[] {
+  return (deployCommand?.lenientFlags ?? []).map(
     (flag) => `${flag} is not followed, so an unknown field may be reported that your command lets through`,
   );
-  if (downloadFlags === undefined || (fetch ?? deployCommand) === undefined) return lenientWarnings;
-  return [
-    ...lenientWarnings,
-    `a download does not use ${downloadFlags.join(", ")}, only the repositories and logins that Helm has stored`,
-  ];
 }
 
 /**

@@ -6,16 +6,17 @@ import type { PlanOptions } from "../../applyPlan/types/public.ts";
 import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import { mayHoldTemplate } from "../../desiredState/render/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
-import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
+import { findContentCache, findRepositoryCache, getSourceCacheFolder } from "../../io/remoteSources/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
+import { createToolEnvironment } from "./namedProgram.ts";
 
 /**
  * A template or a values file can print a password in any encoding, and the workspace's files may be a stranger's. So
  * they get the stored credentials only on request.
  */
 export function decideReleaseAccess(
-  { readRelease, released, base }: Pick<CheckOptions, "readRelease" | "released" | "base">,
+  { readRelease, released, base, chart }: Pick<CheckOptions, "readRelease" | "released" | "base" | "chart">,
   { cwd, variables }: Pick<CliEnvironment, "cwd" | "variables">,
   namedUnit: ApplyUnit | undefined,
   onProblem: (problem: string) => void,
@@ -25,7 +26,8 @@ export function decideReleaseAccess(
   if (readRelease === true) return { scope: "all", passesCredentials: true, onProblem };
   if (readRelease === false || released !== undefined) return undefined;
   const isIndependent =
-    isIndependentOfWorkspace(namedUnit) && !mayPlantDownloads(cwd, { ...process.env, ...variables });
+    isIndependentOfWorkspace(namedUnit) &&
+    !mayPlantDownloads(cwd, createToolEnvironment({ chart }, { cwd, variables }));
   return { scope: "rendered", passesCredentials: isIndependent };
 }
 
@@ -38,9 +40,11 @@ function isIndependentOfWorkspace(unit: ApplyUnit | undefined): boolean {
   return remote !== undefined && areValuesRemote && !hasTemplate && postRenderer === null && rules === undefined;
 }
 
-/** A pipeline may keep the cache, or Helm's list of repositories, in the checkout, where a commit can replace a chart. */
+/** A pipeline may keep a cache, or Helm's list of repositories, in the checkout, where a commit can replace a chart. */
 function mayPlantDownloads(cwd: string, env: NodeJS.ProcessEnv): boolean {
   const root = findRepositoryRoot(cwd) ?? cwd;
   const helmConfig = env.HELM_REPOSITORY_CONFIG || env.HELM_CONFIG_HOME || env.XDG_CONFIG_HOME || env.HOME;
-  return [getSourceCacheFolder(env), helmConfig].some((one) => one && isWithin(path.resolve(cwd, one), root));
+  return [getSourceCacheFolder(env), helmConfig, findRepositoryCache(env), findContentCache(env)].some(
+    (one) => one && isWithin(path.resolve(cwd, one), root),
+  );
 }

@@ -6,10 +6,9 @@ import type { InputFileText } from "../../applyPlan/types/public.ts";
 import { type KubercApplyFlags, readKubercApplyFlags, toKubectlDefaults } from "../../io/cluster/config/kuberc.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { createRepositoryRootFinder, isWithin, type WorkspaceFilesOptions } from "../../io/files/public.ts";
-import type { RemoteSource } from "../../io/remoteSources/public.ts";
 import type { WorkspaceOptions } from "../../repositoryPlan/planner/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
-import type { CliEnvironment } from "../model.ts";
+import type { CheckInputs, CliEnvironment } from "../model.ts";
 import { createCliSourceResolver, type DownloadEnvironment } from "./downloads.ts";
 import { createToolEnvironment } from "./namedProgram.ts";
 
@@ -22,11 +21,15 @@ export function toWorkspaceOptions(
   filesOptions: WorkspaceFilesOptions,
   environment: DownloadEnvironment & Pick<CliEnvironment, "cluster" | "now">,
   kuberc: KubercApplyFlags | undefined,
-  typedChart?: RemoteSource,
+  { remoteChart: typedChart, unit }: Pick<CheckInputs, "remoteChart" | "unit"> = {},
 ): WorkspaceOptions {
-  // helmfile leaves it to Helm, and so to Helm's variables, where a release without a context or namespace goes.
-  const helmVariables = options.helmfile === undefined ? {} : { ...process.env, ...environment.variables };
-  const context = options.context ?? (helmVariables.HELM_KUBECONTEXT || undefined);
+  // Helm's variables say where a release without a context or namespace goes.
+  const env = { ...process.env, ...environment.variables };
+  const helmVariables = (options.helmfile ?? options.chart) === undefined ? {} : env;
+  const configured = unit?.source.kind === "chart" ? unit.source.release.rules : undefined;
+  const helmContext = configured?.context === undefined ? helmVariables.HELM_KUBECONTEXT : undefined;
+  const helmNamespace = configured?.namespace === undefined ? helmVariables.HELM_NAMESPACE : undefined;
+  const context = options.context ?? ((options.helmfile && env.HELMFILE_KUBE_CONTEXT) || helmContext || undefined);
   const loadCluster = async (): Promise<Cluster> => {
     const client = await environment.cluster(options.requestTimeoutMs, options.impersonation);
     return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client, context);
@@ -43,7 +46,7 @@ export function toWorkspaceOptions(
       "cluster.connect": options.live === undefined ? "auto" : "off",
       "cluster.kubeconfig": options.kubeconfig ?? "",
       "cluster.context": context ?? "",
-      "cluster.namespace": options.namespace ?? helmVariables.HELM_NAMESPACE ?? "",
+      "cluster.namespace": options.namespace ?? helmNamespace ?? "",
       "owners.inline": "off",
     },
     flags: true,

@@ -186,6 +186,7 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     repository,
     declareRelease,
     unsavedTexts: open,
+    env: context.env ?? process.env,
     hasUnknownVariables,
     parentObject: ancestorUnits[0]?.deployer?.value,
     markSourceUncertain(doubt) {

@@ -45,6 +45,8 @@ export interface UnitWorkspace {
   /** See `CommitView`. */
   readonly sourceCommit?: string | undefined;
   readonly deletedInputs?: readonly string[] | undefined;
+  /** The variables that a tool on the user's machine gets. */
+  readonly env: NodeJS.ProcessEnv;
   /** Unsaved texts by absolute path. */
   readonly unsavedTexts: ReadonlyMap<string, string>;
   /** Whether a `${…}` left in the declaring object is a variable with an unknown value, rather than literal text. */

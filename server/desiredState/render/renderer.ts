@@ -44,6 +44,8 @@ export interface RenderContext {
   readonly restoredFiles?: readonly string[] | undefined;
   /** Set for the trials of an upgrade that reuses its stored values, so that an edit's first value does not drop them. */
   readonly keepsStoredValues?: true;
+  /** The variables of the user's tools. Defaults to the process's. */
+  readonly env?: NodeJS.ProcessEnv;
   /** Aborting stops the child processes. */
   readonly signal?: AbortSignal;
   /** Resolves remote charts and bases. If absent, they are not checked. */

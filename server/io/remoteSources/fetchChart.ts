@@ -4,6 +4,7 @@ import path from "node:path";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isList, stringAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { maskSecretsInError } from "../../../shared/masking/toolErrors.ts";
 import { findTool } from "../files/programs/findTool.ts";
 import type { ProgramResult } from "../files/programs/runProgram.ts";
 import { getErrorCode } from "../files/readErrors.ts";
@@ -22,7 +23,7 @@ import {
   sha256,
   sumDiskUsage,
 } from "./fetcher.ts";
-import { listsDigest, readLocalIndex } from "./localIndexes.ts";
+import { findContentCache, listsDigest, readLocalIndex } from "./localIndexes.ts";
 import { selectStorableNames } from "./windowsNames.ts";
 
 /** The URLs of the repositories that the user added with `helm repo add`, by name. */
@@ -36,6 +37,7 @@ interface HelmRepositories {
 type HelmRunContext = Omit<FetchContext, "destination">;
 
 const helmCacheName = "helm-cache";
+const plainHttpError = "HTTP response to HTTPS client";
 
 /** Lists the user's Helm repositories from Helm's local configuration, without network access. */
 export async function listHelmRepositories(context: HelmRunContext): Promise<HelmRepositoryUrlsByName> {
@@ -53,7 +55,7 @@ export async function fetchChart(
   const downloadFolder = path.join(context.scratch, "downloads");
   await mkdir(downloadFolder);
   const { kind, version } = address;
-  const pullArgs = ["pull", "--destination=downloads"];
+  const pullArgs = ["pull", "--destination=downloads", ...(context.pullFlags ?? [])];
   if (version !== "" && !version.startsWith("sha256:")) pullArgs.push(`--version=${version}`);
   const result = await (kind === "oci"
     ? pullFromRegistry(address, pullArgs, context)
@@ -67,11 +69,16 @@ export async function fetchChart(
 function toPullError(
   stderr: string,
   { kind, url, localIndex }: SourceAddress,
-  { scratch }: HelmRunContext,
+  { scratch, pullFlags = [] }: HelmRunContext,
 ): FetchError {
+  if (stderr.includes(plainHttpError) && kind === "oci")
+    return new VersionGoneError("its registry answers only plain HTTP", "Pass --plain-http to Helm");
+  // A registry's answer may quote the login, and Helm prints that answer.
+  const logins = pullFlags.flatMap((flag) => /^--(?:username|password)=(.+)/s.exec(flag)?.[1] ?? []);
+  const maskedStderr = maskSecretsInError(stderr, logins, [url.href]);
   const loginCommand =
     kind === "oci" ? `helm registry login ${url.host}` : `helm repo add NAME ${url.href} --username USER`;
-  const [message = "", updateAdvice] = stderr.replaceAll(scratch, "").split(". (try 'helm repo update')");
+  const [message = "", updateAdvice] = maskedStderr.replaceAll(scratch, "").split(". (try 'helm repo update')");
   const error = parseFetchToolError(message + (updateAdvice ?? ""), `Log in with "${loginCommand}"`);
   // Helm's advice to update the repository does not help with an index that was just downloaded.
   if (localIndex === undefined || updateAdvice === undefined) return error;
@@ -88,11 +95,11 @@ async function pullFromRegistry(
 ): Promise<ProgramResult> {
   const reference = `oci://${url.host}${url.pathname}${version.startsWith("sha256:") ? `@${version}` : ""}`;
   // Try HTTPS unless the URL has the scheme http, which only a mirror can have. As in Docker, a registry on loopback
-  // may fall back to plain HTTP.
+  // may fall back to plain HTTP, unless a command has said what Helm does.
   if (url.protocol !== "http:") {
     const result = await runHelm([...pullArgs, "--", reference], context);
     const isLoopback = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(url.hostname);
-    if (!isLoopback || !result.stderr.includes("HTTP response to HTTPS client")) return result;
+    if (!isLoopback || context.pullFlags !== undefined || !result.stderr.includes(plainHttpError)) return result;
   }
   return runHelm([...pullArgs, "--plain-http", "--", reference], context);
 }
@@ -113,6 +120,9 @@ async function pullFromRepository(
   // An archive needs no index. Helm would search those of all added repositories for it, which the private cache lacks.
   if (address.chart.endsWith(".tgz"))
     return runHelm([...pullArgs, "--repository-config=none.yaml", "--", `${url}/${address.chart}`], context);
+  // `helm repo update` takes no login.
+  if (address.localIndex === undefined && context.pullFlags?.length)
+    return runHelm([...pullArgs, "--repository-config=none.yaml", `--repo=${url}`, "--", address.chart], context);
   const { name, configArgs, index } = await openRepository(address, repositories, context);
   await writeFiles(new Map([[getIndexFile(name), index]]), context.scratch);
   return runHelm([...pullArgs, ...configArgs, "--", `${name}/${address.chart}`], context);
@@ -171,12 +181,12 @@ async function runHelm(args: readonly string[], context: HelmRunContext): Promis
   if ("problem" in helm) throw new FetchError(helm.problem, "Install Helm");
   const helmCacheFolder = path.join(context.scratch, helmCacheName);
   // Disable Helm plugins, since a repository index could name a downloader plugin's URL scheme. Use a private cache so
-  // that the user's Helm cache is not changed.
+  // that the user's Helm cache is not changed. Its content cache is shared, since `helm pull` only reads that.
   const envOverrides = {
     HELM_PLUGINS: path.join(context.scratch, "no-plugins"),
     HELM_CACHE_HOME: helmCacheFolder,
     HELM_REPOSITORY_CACHE: helmCacheFolder,
-    HELM_CONTENT_CACHE: helmCacheFolder,
+    HELM_CONTENT_CACHE: findContentCache(context.env),
     HELM_DEBUG: "false",
   };
   return runFetchProgram(helm.path, args, context, { env: { ...helm.env, ...envOverrides } });

@@ -12,7 +12,7 @@ export class FetchError extends Error {
   }
 }
 
-/** Thrown when the server answers that it has no such ref or version. */
+/** Thrown when the server answers that it has no such ref or version, or none that can be pulled as asked. */
 export class VersionGoneError extends FetchError {}
 
 /** Thrown when a fetch needs a host that the user has not allowed. */

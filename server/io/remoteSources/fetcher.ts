@@ -35,6 +35,11 @@ export interface FetchContext {
   readonly policy: FetchPolicy;
   readonly limits: FetchLimits;
   readonly signal: AbortSignal;
+  /**
+   * Set for the chart that a command names, which is then pulled as that command would: with these flags, and each time.
+   * They may hold a login.
+   */
+  readonly pullFlags?: readonly string[] | undefined;
   /** Called with each other host that the download is redirected to, before consent for it is checked. */
   readonly onRedirect?: (host: string) => void;
 }

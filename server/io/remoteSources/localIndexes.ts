@@ -12,10 +12,19 @@ export interface LocalIndex {
 }
 
 /** Counterpart in Go: `helmpath.CachePath`. */
-export function findRepositoryCache(env: NodeJS.ProcessEnv): string {
+function findHelmCache(env: NodeJS.ProcessEnv): string {
   const homeCache = path.join(env.HOME || os.homedir(), process.platform === "darwin" ? "Library/Caches" : ".cache");
   const cache = env.XDG_CACHE_HOME || (process.platform === "win32" ? os.tmpdir() : homeCache);
-  return env.HELM_REPOSITORY_CACHE || path.join(env.HELM_CACHE_HOME || path.join(cache, "helm"), "repository");
+  return env.HELM_CACHE_HOME || path.join(cache, "helm");
+}
+
+export function findRepositoryCache(env: NodeJS.ProcessEnv): string {
+  return env.HELM_REPOSITORY_CACHE || path.join(findHelmCache(env), "repository");
+}
+
+/** The folder in which Helm 4 keeps archives by their digests. Helm 3 downloads them each time. */
+export function findContentCache(env: NodeJS.ProcessEnv): string {
+  return env.HELM_CONTENT_CACHE || path.join(findHelmCache(env), "content");
 }
 
 export async function findLocalIndex(repository: string, env: NodeJS.ProcessEnv): Promise<LocalIndex | undefined> {

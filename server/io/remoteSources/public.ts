@@ -3,7 +3,7 @@
 export { pinOciChartAdvice } from "./address.ts";
 export { packTgzArchive, unpackChartArchive } from "./archive.ts";
 export { sha256 } from "./fetcher.ts";
-export { findRepositoryCache } from "./localIndexes.ts";
+export { findContentCache, findRepositoryCache } from "./localIndexes.ts";
 export { createLocalRevisions, type LocalRevisions, listRefs, type Refs } from "./localRevisions.ts";
 export type { RemoteSource, RemoteSourceResolver, SourceLookupResult, StaleSource } from "./model.ts";
 export type { FetchPolicy } from "./policy.ts";

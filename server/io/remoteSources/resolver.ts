@@ -34,7 +34,7 @@ import { findLocalIndex, listsDigest, readLocalIndex } from "./localIndexes.ts";
 import type { RemoteSource, RemoteSourceResolver, SourceLookupResult, StaleSource } from "./model.ts";
 import { authorizeAddress } from "./policy.ts";
 
-export interface SourceResolverOptions extends Pick<FetchContext, "policy" | "roots" | "env"> {
+export interface SourceResolverOptions extends Pick<FetchContext, "policy" | "roots" | "env" | "pullFlags"> {
   /** Called when an uncached source needs a host that is not allowed. Returns how the user can allow it. */
   readonly onConsentNeeded: (host: string) => NextStep;
   /** Called when a download starts, with the words for its source. */
@@ -128,20 +128,25 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
         withTemporaryFolder((scratch) =>
           isStillPublished(authorizedAddress, digest, repositories, { ...context, scratch }),
         );
-      if (cachedSource && kind === "repository" && namesChartVersion(address) && (await isCurrent(cachedSource)))
-        return cachedSource;
-      return cache.store(address, (folders) => fetchChart(authorizedAddress, repositories, { ...context, ...folders }));
+      // The helm command takes whatever the address has now, even if an index still lists the old digest.
+      const isPulledByHelm = address.localIndex !== undefined || options.pullFlags !== undefined;
+      const mayBeKept = cachedSource && kind === "repository" && namesChartVersion(address) && !isPulledByHelm;
+      if (mayBeKept && (await isCurrent(cachedSource))) return cachedSource;
+      // A login is for the host that the command names, and not for its mirror.
+      const pullFlags = authorizedAddress === address ? options.pullFlags : undefined;
+      return cache.store(address, (folders) =>
+        fetchChart(authorizedAddress, repositories, { ...context, ...folders, pullFlags }),
+      );
     });
   }
 
-  /** Reads the cache. For an exact version, Helm's local index tells without a request whether the copy is its chart. */
+  /** Reads the cache. For an exact version, Helm's local index can show without a request that the copy is outdated. */
   async function readCache(address: SourceAddress): Promise<{ cachedSource?: CachedSource; isCurrent?: boolean }> {
     const cachedSource = await cache.read(address);
     if (cachedSource === undefined) return {};
     const { localIndex } = address;
     const index = localIndex && namesChartVersion(address) && (await readLocalIndex(localIndex).catch(() => undefined));
-    const isListed = index ? listsDigest(index, cachedSource.digest) : undefined;
-    if (isListed !== undefined) return isListed ? { cachedSource, isCurrent: true } : {};
+    if (index && listsDigest(index, cachedSource.digest) === false) return {};
     const cutoff = Math.max(maxAgeMs === undefined ? createdAt : Date.now() - maxAgeMs, localIndex?.updatedAt ?? 0);
     return { cachedSource, isCurrent: isImmutableAddress(address) || cachedSource.fetchedAt > cutoff };
   }

@@ -2,8 +2,15 @@
 import path from "node:path";
 import { listAt, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { isWithin, type Repository } from "../../../io/files/public.ts";
-import { type LocatedValue, locateValue, parseIfValid } from "../../render/locatedValues.ts";
-import { throwRenderErrorAt } from "../../render/refusals.ts";
+import {
+  assembleLocatedMap,
+  getFields,
+  type LocatedValue,
+  locateGeneratedText,
+  locateValue,
+  parseIfValid,
+} from "../../render/locatedValues.ts";
+import { throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { itemsAt, mergeLocatedValues, parseLocatedObjects } from "../locatedFields.ts";
 import { restoreStringScalars } from "./writtenText.ts";
@@ -15,7 +22,7 @@ export interface HelmfileState {
   readonly folder: string;
   /** Whether the helmfile is the output of `helmfile build`, in which `{{` is text. */
   readonly isBuildOutput: boolean;
-  /** The helmfile's documents and bases, merged. */
+  /** The helmfile's documents and bases, merged, with what helmfile's variables set. */
   readonly settings: LocatedValue;
   /** The entries of the releases that helmfile deploys. */
   readonly releases: readonly LocatedValue[];
@@ -44,7 +51,12 @@ export async function readHelmfileState(document: LocatedValue, workspace: UnitW
     if (documentReleases.length > 0) releases = documentReleases;
   }
   if (originalFile !== undefined) layers.push(document);
-  const settings = layers.reduce(mergeLocatedValues, document);
+  if (originalFile === undefined) refuseOtherParsing(document, text, workspace.env);
+  const settings = applyVariables(
+    layers.reduce(mergeLocatedValues, document),
+    workspace.env,
+    originalFile !== undefined,
+  );
   const lockName =
     stringAt(settings.value, "lockFilePath") ||
     `${path.basename(helmfilePath).replace(/\.ya?ml(?:\.gotmpl)?$/, "")}.lock`;
@@ -63,6 +75,44 @@ export async function readHelmfileState(document: LocatedValue, workspace: UnitW
     chartRepositories: repositories,
     lockFile: lock,
   };
+}
+
+/**
+ * Sets the namespace and the context that helmfile's variables give to all releases, and makes the environment that they
+ * select the only one. The output of `helmfile build` may have the first two already.
+ */
+function applyVariables(settings: LocatedValue, env: NodeJS.ProcessEnv, isBuildOutput: boolean): LocatedValue {
+  const fields = new Map(getFields(settings));
+  for (const [key, variable] of [
+    ["namespace", "HELMFILE_NAMESPACE"],
+    ["kubeContext", "HELMFILE_KUBE_CONTEXT"],
+  ] as const) {
+    const value = env[variable];
+    const written = fields.get(key);
+    if (!value) continue;
+    if (!written?.value) fields.set(key, { ...settings, value, text: locateGeneratedText(settings) });
+    else if (!isBuildOutput)
+      throwFailureAt(written, `helmfile refuses ${key} while ${variable} is set`, "Remove one of them");
+  }
+  const name = env.HELMFILE_ENVIRONMENT;
+  if (name) {
+    const environment = getFields(fields.get("environments")).get(name);
+    if (environment === undefined && name !== "default")
+      throwRenderErrorAt(
+        settings,
+        `this helmfile lacks the environment ${name} of HELMFILE_ENVIRONMENT`,
+        "Correct the variable",
+      );
+    fields.set("environments", assembleLocatedMap(new Map(environment && [["default", environment]]), settings));
+  }
+  return assembleLocatedMap(fields, settings);
+}
+
+function refuseOtherParsing(document: LocatedValue, text: string, env: NodeJS.ProcessEnv): void {
+  const isTemplate = env.HELMFILE_RENDER_YAML === "true" && text.includes("{{");
+  if (!isTemplate && env.HELMFILE_GO_YAML_V3 !== "false") return;
+  const variable = isTemplate ? "HELMFILE_RENDER_YAML" : "HELMFILE_GO_YAML_V3";
+  throwRenderErrorAt(document, `${variable} changes how helmfile reads this file`, helmfileBuildAdvice, "plugin");
 }
 
 function parseUntemplatedYaml(

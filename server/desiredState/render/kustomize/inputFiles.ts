@@ -29,7 +29,7 @@ import {
   refuseLockedFile,
 } from "../locatedValues.ts";
 import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
-import { throwRenderError, toReadProblem } from "../refusals.ts";
+import { throwRenderError, toReadProblem, toRenderProblem } from "../refusals.ts";
 import type { KustomizeReadOptions, ReferencedFile } from "./layerModel.ts";
 
 export interface KustomizeInputReader {
@@ -141,11 +141,20 @@ const parseByDocument = new WeakMap<LocatedValue, SharedParse>();
 function parseInput(file: string, text: string): readonly LocatedValue[] {
   const earlier = sharedParses.get(file)?.deref();
   if (earlier?.text === text) return earlier.documents;
-  const parse = { text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
+  const parse = { text, documents: parseOrFail(file, text) };
   if (text.length < minSharedLength) return parse.documents;
   for (const document of parse.documents) parseByDocument.set(document, parse);
   sharedParses.set(file, new WeakRef(parse));
   return parse.documents;
+}
+
+/** kustomize also fails on YAML that parses and has no value, such as a map as a key. */
+function parseOrFail(file: string, text: string): readonly LocatedValue[] {
+  try {
+    return parseLocatedDocuments(text, locateWholeFile(file, text));
+  } catch (error) {
+    return throwRenderError({ failure: {}, ...toRenderProblem(error) });
+  }
 }
 
 /**

@@ -173,7 +173,7 @@ describe("files and the cache", () => {
     const resolve = (allowedHosts: readonly string[]) =>
       createCliSourceResolver(
         { fetch: { allowedHosts, mirrors }, chart: undefined },
-        { variables: createSourceEnvironment(), stderr: expect.unreachable },
+        { cwd: ".", variables: createSourceEnvironment(), stderr: expect.unreachable },
         [],
       ).resolve({
         kind: "file",
