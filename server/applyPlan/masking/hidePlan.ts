@@ -77,12 +77,7 @@ export function hidePlan(plan: Plan, options: MaskingOptions = {}): Hidden<Plan 
     texts: hideTexts(plan.texts, createSourceRedactor(inSources)),
     ...(inputChanges && { inputChanges: inputChanges.map((change) => hideInputChange(change, redactOutline)) }),
     ...(rewrites && { rewrites: rewrites.map((rewrite) => hideRewrite(masking, rewrite, allTexts)) }),
-    ...(recipe && {
-      recipe:
-        recipe.kind === "tried"
-          ? hidePreview(masking, recipe, joinFieldTexts(chosenTexts), searchChosen)
-          : redactSentences(recipe, createSentenceRedactor(joinFieldTexts(chosenTexts), searchChosen)),
-    }),
+    ...(recipe && { recipe: hidePreview(masking, recipe, joinFieldTexts(chosenTexts), searchChosen) }),
   });
 }
 

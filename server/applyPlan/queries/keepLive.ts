@@ -23,7 +23,9 @@ import {
 } from "../../checks/fixes/public.ts";
 import { describeOption, describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
+import { noEdits } from "../edits/judge/approve.ts";
 import { listAffectedNames, selectEffects } from "../edits/judge/policy.ts";
+import { judgeChoices } from "../edits/judge/result.ts";
 import type { TriedChoice } from "../edits/judge/trial.ts";
 import { type FixScope, isEditedInPlace } from "../edits/scope.ts";
 import { listScopeObjects } from "../edits/scopePlan.ts";
@@ -35,7 +37,6 @@ import {
   type UnitObject,
 } from "../edits/unitObjects.ts";
 import type { KeepLiveOutcome, Rewrite } from "../types/rewrites.ts";
-import { tryAndKeepChoices } from "./resolutions/chooseMany.ts";
 
 /** Limits the choices for a rendered unit in one run, since each one renders the unit at least once. */
 const maxRenderedChoices = 50;
@@ -55,24 +56,25 @@ export async function planKeepLiveRewrite(scope: FixScope, pathTexts: readonly s
     return snapshot === undefined ? [] : { object, snapshot, ...selectLiveFields(snapshot, pathTexts) };
   });
   const choices = selections.flatMap(({ object, chosen }) => toChoices(object, chosen));
-  const { files, results } = await tryAndKeepChoices(
+  const { trial, refusals } = await judgeChoices(
     objects,
     isEditedInPlace(scope) ? choices : choices.slice(0, maxRenderedChoices),
   );
-  const madeChoices = [...results.values()].flatMap((result) => ("failure" in result ? [] : result));
+  const madeChoices = "failure" in trial ? [] : trial.choices;
+  const choicesByDispute = new Map(madeChoices.map((choice) => [choice.dispute, choice]));
   const openConflict = findUndecidedConflict(objects, madeChoices);
-  const untried = { failure: `only ${maxRenderedChoices} fields are tried at a time. Run the command again` };
+  const untried = `only ${maxRenderedChoices} fields are tried at a time. Run the command again`;
   const outcomes = selections.flatMap(({ snapshot, chosen, omitted }) => [
     ...omitted.map((field) => describeOmitted(snapshot, field)),
     ...chosen.map((field) => {
-      const result = results.get(field.dispute) ?? untried;
-      return "failure" in result
-        ? describeOmitted(snapshot, { ...field, reason: result.failure, isWanted: true })
-        : describeKept(field, result, chosen, openConflict?.name);
+      const choice = choicesByDispute.get(field.dispute);
+      return choice === undefined
+        ? describeOmitted(snapshot, { ...field, reason: refusals.get(field.dispute) ?? untried, isWanted: true })
+        : describeKept(field, choice, chosen, openConflict?.name);
     }),
   ]);
   const matchedPaths = selections.flatMap(({ matchedTexts }) => matchedTexts);
-  return { files, keptLive: { outcomes, matchedPaths } };
+  return { files: "failure" in trial ? noEdits : trial.preview.files, keptLive: { outcomes, matchedPaths } };
 }
 
 /** Sorts an object's choices like its findings, so that new keys and patches get the order that `resolve` gives them. */

@@ -86,6 +86,8 @@ export interface DisputeReport {
   /** Set if no choice keeps their change: the command that puts it back after the apply. */
   readonly restoration?: AdvisedCommand | undefined;
   readonly chosen: Intent | undefined;
+  /** Set if a choice was made, but does not hold in the whole result, so that the field is open again. A sentence. */
+  readonly refusal?: string;
 }
 
 export interface EditPlace {
@@ -155,12 +157,11 @@ export interface ObjectEffects {
 }
 
 /** The chosen resolutions of one apply, simulated together. */
-export type Recipe =
-  | (Preview & {
-      readonly kind: "tried";
-      /** Whether the server is known to accept every object that the steps bear on, and no error remains in them. */
-      readonly isAccepted: boolean;
-      /** Set if the edits merge a change into a pinned text, which no field's choice asks for. */
-      readonly mergesPatch?: true;
-    })
-  | { readonly kind: "failed"; readonly reason: string };
+export interface Recipe extends Preview {
+  /** Whether the server is known to accept every object that the steps bear on, and no error remains in them. */
+  readonly isAccepted: boolean;
+  /** Whether a conflict is left, which may be one that only the edits cause. */
+  readonly hasOpenConflict: boolean;
+  /** Set if the edits merge a change into a pinned text, which no field's choice asks for. */
+  readonly mergesPatch?: true;
+}

@@ -5,10 +5,11 @@
 
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { Value, ValueList } from "../../../shared/fieldpath/value.ts";
 import {
   asMap,
   hasChildren,
@@ -145,6 +146,7 @@ export const predictResolvedState: (snapshot: Snapshot) => ObjectState | undefin
   return predictStateAfter(withoutRefusedFields ?? snapshot);
 });
 
+/** Holds the result against the choice's promise. The edits of other choices may have changed its field since. */
 function reachesIntent(
   { kind, field, leftovers }: Dispute,
   proposal: Proposal,
@@ -165,11 +167,19 @@ function reachesIntent(
     return hasValue(field.path, undefined) && items.some(isKept);
   }
   const theirFields = kind === "extra" ? leftovers : [field];
+  // A chart may print the wanted value in another order or layout. The search for its edit has compared the texts.
+  const isWanted = (wanted: Value | undefined, value: Value | undefined): boolean =>
+    proposal.movesFlags === true && (!isList(wanted) || (isList(value) && haveSameItems(wanted, value)));
   if (proposal.intent === "leave" || proposal.intent === "take-theirs")
     return (
-      (proposal.resetsOnce ?? proposal.movesFlags) === true ||
-      theirFields.every(({ path, live }) => hasValue(path, live))
+      proposal.resetsOnce === true ||
+      theirFields.every(({ path, live }) => hasValue(path, live) || isWanted(live, readSentValue(applied, path)))
     );
+  const merged = proposal.writes?.find(({ path }) => proposal.intent === "merge" && equalPaths(path, field.path));
+  if (merged !== undefined) {
+    const sent = readSentValue(applied, field.path);
+    if (!isStoredAs(applied, field.path, sent ?? null, merged.value) && !isWanted(merged.value, sent)) return false;
+  }
   if (kind === "excluded") return !findExclusiveFieldPairs(applied).some(({ path }) => equalPaths(path, field.path));
   if (kind === "extra") return leftovers.some(({ path, live }) => !hasValue(path, live));
   if (kind === "lost-item" || kind === "changed-key")
@@ -178,10 +188,17 @@ function reachesIntent(
   // zero value, which the server may not store at all, or if it already equals the file's value, as happens with a
   // field whose owner keeps changing.
   return (
-    !hasValue(field.path, field.live) ||
-    !isTruthy(field.live) ||
-    hasValue(field.path, readSentValue(applied, field.path))
+    !hasValue(field.path, field.live) || !isTruthy(field.live) || hasValue(field.path, merged?.value ?? field.sent)
   );
+}
+
+function haveSameItems(list: ValueList, other: ValueList): boolean {
+  const print = (items: ValueList): string =>
+    items
+      .map((item) => printJson(item))
+      .sort()
+      .join();
+  return print(list) === print(other);
 }
 
 function readSentValue({ object, kind }: Snapshot, path: FieldPath): Value | undefined {

@@ -244,7 +244,7 @@ function findChoiceProblem(
   const unmatched = choices.find((choice) => !fields.some(({ finding }) => namesField(choice, finding)));
   if (unmatched !== undefined)
     return `no conflicting field is named ${unmatched.text}: run resolve without --choose to list them`;
-  for (const { finding, dispute } of fields) {
+  for (const { finding, dispute } of fields.filter((field) => field.dispute.refusal === undefined)) {
     const choice = findChoice(choices, finding);
     const { intent, wantsRemoval } = choice ?? managerChoices.findLast((other) => namesManager(other, finding)) ?? {};
     const made = dispute.resolutions.find((resolution) => resolution.intent === dispute.chosen);

@@ -39,7 +39,7 @@ export interface CombinedResult {
   /** Whether an apply fails for a field that is not decided. Only options that enable an edit are then listed. */
   readonly isBlocked: boolean;
   readonly preview: Preview;
-  /** Why the choices cannot be carried out together. The preview is then empty. */
+  /** Why the choices of several units cannot be carried out together. The preview is then empty. */
   readonly problem: string | undefined;
   readonly verdict: Verdict;
   /** Why the deployer starts no apply of a contested field. */
@@ -53,9 +53,6 @@ export function combineResult(run: PlanRun): CombinedResult {
   const suppressedConflict = findSuppressedConflict(plans);
   const isBlocked = suppressedConflict !== undefined || openFields.some(failsApply);
   const recipes = listRecipes(plans, isBlocked);
-  const [failure] = plans.flatMap(({ recipe, unit }) =>
-    recipe?.kind === "failed" ? `in ${unit.name}, ${recipe.reason}` : [],
-  );
   const files = [
     ...groupBy(
       recipes.flatMap((recipe) => recipe.files),
@@ -64,9 +61,8 @@ export function combineResult(run: PlanRun): CombinedResult {
   ];
   const clash = files.find(([first, ...others]) => others.some(({ edits }) => !isDeepStrictEqual(edits, first.edits)));
   const problem =
-    failure ??
-    (clash &&
-      `several releases or overlays need different edits of ${getFileName(clash[0].path)}: resolve one at a time`);
+    clash &&
+    `several releases or overlays need different edits of ${getFileName(clash[0].path)}: resolve one at a time`;
   const collect = <Item>(list: (recipe: Preview) => readonly Item[]): readonly Item[] =>
     problem === undefined ? recipes.flatMap(list) : [];
   const preview: Preview = {
@@ -97,7 +93,7 @@ export function combineResult(run: PlanRun): CombinedResult {
  * a post-renderer, whose flags fit only its own release, each option names its unit.
  */
 function listRecipes(plans: readonly Plan[], isBlocked: boolean): readonly Preview[] {
-  const tried = plans.flatMap(({ recipe, unit }) => (recipe?.kind === "tried" ? { recipe, unitName: unit.name } : []));
+  const tried = plans.flatMap(({ recipe, unit }) => (recipe ? { recipe, unitName: unit.name } : []));
   const namesUnits = plans.length > 1 && tried.some(({ recipe }) => recipe.options.some((one) => one.enablesEdits));
   return tried.map(({ recipe, unitName }) => ({
     ...recipe,
@@ -201,7 +197,7 @@ export function buildResultJson(
     otherErrors: verdict.otherErrorCount + verdict.refusedObjects.length,
     notChecked: verdict.notCheckedCount,
     ...(dryRuns.length > 0 && { verified: dryRuns }),
-    problem,
+    problem: problem ?? fields.find(({ dispute }) => dispute.refusal)?.dispute.refusal,
     written: writtenFiles.map(getFileName),
   };
 }

@@ -49,11 +49,11 @@ function leavesOthers({ dispute }: DisputedField): boolean {
 
 /** Equal for fields with the same single manager and the same recommendation. */
 function getChoicesKey(field: DisputedField): unknown {
-  const { resolutions, adoption } = field.dispute;
+  const { resolutions, adoption, refusal } = field.dispute;
   const [manager, otherManager] = new Set(field.finding.managers.map((entry) => entry.manager));
   if (manager === undefined || otherManager !== undefined || !hasChoice(field)) return field;
   const recommended = resolutions.find(({ isRecommended }) => isRecommended);
-  return JSON.stringify([manager, recommended?.intent, adoption?.text.advice]);
+  return JSON.stringify([manager, recommended?.intent, adoption?.text.advice, refusal && field.id]);
 }
 
 function describeOpenField(

@@ -45,6 +45,7 @@ export function describeDisputedField(
   // Without a choice, the restoring command follows, and says the same.
   const deadEnd = dispute.resolutions.length > 0 ? dispute.deadEnd : undefined;
   const sentences = [
+    ...(dispute.refusal === undefined ? [] : [dispute.refusal]),
     ...(author === undefined ? [] : [author]),
     ...[...dispute.failures].map(([intent, reason]) => `Not possible: ${intent}, since ${reason}`),
     ...(deadEnd === undefined ? [] : [deadEnd]),

@@ -80,7 +80,7 @@ export function listObjectWarnings(plans: readonly Plan[]): readonly LeftOutFiel
 }
 
 function isPlanAccepted(plan: Plan): boolean {
-  return plan.recipe?.kind === "tried" ? plan.recipe.isAccepted : countActions([plan]).fail === 0;
+  return plan.recipe?.isAccepted ?? countActions([plan]).fail === 0;
 }
 
 function isRefusedSilently({ action, findings }: PlannedObject): boolean {

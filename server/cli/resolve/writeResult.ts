@@ -78,7 +78,7 @@ export function printNextSteps(
   const { fields, openFields, preview, problem, verdict, deferral } = result;
   const hasSteps = fields.length + verdict.leftOutFields.length + preview.files.length + preview.commands.length > 0;
   const lines: string[] = [];
-  if (problem === undefined && listMergingRecipes(run).length > 0)
+  if (problem === undefined && run.plans.some(({ recipe }) => recipe?.mergesPatch))
     lines.push(
       "A patch hides a change of the chart or of your values. The edit merges it in, and keeps the patch's lines",
     );
@@ -112,15 +112,10 @@ export function printNextSteps(
   return `${[...lines, ...describeRemainingLoss(run)].map(sanitizeLine).join("\n")}\n`;
 }
 
-function listMergingRecipes({ plans }: PlanRun): readonly { readonly isAccepted: boolean }[] {
-  return plans.flatMap(({ recipe }) => (recipe?.kind === "tried" && recipe.mergesPatch ? recipe : []));
-}
-
-/** A merged text conflicts if another manager still shares it. That conflict has choices only once the edit is saved. */
-function needsAnotherRun(run: PlanRun, { openFields, verdict }: CombinedResult): boolean {
-  return (
-    openFields.length + verdict.otherErrorCount === 0 && listMergingRecipes(run).some(({ isAccepted }) => !isAccepted)
-  );
+/** An edit may change a field that another manager shares. That conflict has choices only once the edit is saved. */
+function needsAnotherRun({ plans }: PlanRun, { isBlocked, openFields, verdict }: CombinedResult): boolean {
+  const isDecided = !isBlocked && openFields.length + verdict.otherErrorCount === 0;
+  return isDecided && plans.some(({ recipe }) => recipe?.hasOpenConflict && recipe.files.length > 0);
 }
 
 /**
@@ -178,7 +173,7 @@ function describeNextSteps(
   const gitOpsSteps = namesApply ? listGitOpsSteps(run, fields, preview) : [];
   const shownSteps = remainingSteps.filter(({ kind }) => kind !== "apply" || (namesApply && gitOpsSteps.length === 0));
   const lastSteps = runsAgain
-    ? ["Run resolve again before you apply, since the merged text may conflict"]
+    ? ["Run resolve again before you apply, since the edits cause another conflict"]
     : gitOpsSteps;
   const toLines = (text: string): StepLines => [text];
   return [...steps.map(toLines), ...shownSteps.map(describeStep), ...lastSteps.map(toLines)];

@@ -3,9 +3,10 @@
 import path from "node:path";
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import type { Intent, Reversion } from "../../../shared/intents.ts";
+import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { composeShortHeadline, type FindingStatement } from "../../../shared/ownership/model/finding.ts";
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
-import { capitalize, formatCount, formatList } from "../../../shared/util/text.ts";
+import { capitalize, formatCount } from "../../../shared/util/text.ts";
 import { describeCaveats } from "../../applyPlan/queries/public.ts";
 import type { Resolution, ReviewedDispute, ReviewNotice } from "../../applyPlan/types/public.ts";
 import { droppedEditWords, type RemovalCost } from "../../checks/resolutions/public.ts";
@@ -26,7 +27,8 @@ export function describeSettlement({ finding: { dispute }, hasAllTheirChanges }:
 /** Lists the harm that the chosen resolution does to its own field. The footer has the consequences of all choices. */
 export function listWarnings(reviewed: ReviewedDispute): readonly string[] {
   const chosen = findChosen(reviewed);
-  if (chosen === undefined) return [];
+  const { refusal } = reviewed.finding.dispute;
+  if (chosen === undefined) return refusal === undefined ? [] : [refusal];
   const { object, path: ownPath, fields = [ownPath] } = reviewed.finding;
   const harms = chosen.effects
     .filter((effects) => effects.object.kind === object.kind && effects.object.name === object.name)
@@ -110,11 +112,24 @@ function describeOpenField({ finding }: ReviewedDispute): readonly string[] {
   return [headline];
 }
 
-function describeEdits({ edit }: ReviewedDispute, { editTexts }: Resolution): readonly string[] {
-  if (edit === undefined) return [];
-  // Without "In your files", an edit such as "remove replicas" would read like a change to the cluster.
-  if (!edit.isPlain) return [`in your files: ${edit.instruction ?? editTexts.join(", and ")}`];
-  return edit.isInOpenFile ? [] : [`edits ${formatList(edit.paths.map((file) => path.basename(file)))}`];
+function describeEdits({ edit }: ReviewedDispute, { editTexts, files }: Resolution): readonly string[] {
+  if (edit === undefined || (edit.isPlain && edit.isInOpenFile)) return [];
+  const places = files.filter((file) => file.text !== "" && edit.paths.includes(file.path)).map(nameEditedLines);
+  return [
+    // Without "In your files", an edit such as "remove replicas" would read like a change to the cluster.
+    ...(edit.isPlain ? [] : [`in your files: ${edit.instruction ?? editTexts.join(", and ")}`]),
+    ...(places.length === 0 ? [] : [`edits ${places.join(" and ")}`]),
+  ];
+}
+
+/** Such as "prod.yaml:4,12-14". A new line counts as the one above it. */
+function nameEditedLines({ path: file, text, edits }: Resolution["files"][number]): string {
+  const { positionAt } = createLineIndex(text);
+  const spans = edits.map(({ range: { start, end } }) => {
+    const last = Math.max(end - 1, 0);
+    return [...new Set([Math.min(start, last), last].map((offset) => positionAt(offset).line + 1))].join("-");
+  });
+  return `${path.basename(file)}:${[...new Set(spans)].join(",")}`;
 }
 
 function describeNewFiles({ edit }: ReviewedDispute, { files }: Resolution): readonly string[] {

@@ -43,9 +43,22 @@ describe("a request that was raised above the file's limit, with that limit", ()
     const { code, stdout } = await run(
       "resolve --choose requests.memory=take-theirs --choose limits.memory=keep-mine --write",
     );
-    expect(stdout).toMatch(/do not work together: .* is valid only with the live .*limits\.memory/);
+    expect(stdout).toMatch(/Take theirs is left out, since .* with Keep mine for .*limits\.memory/);
+    expect(stdout).toMatch(/Keep mine is left out, since .* with Take theirs for .*requests\.memory/);
     expect(code).toBe(1);
     expect(read()).toBe(text);
+  });
+
+  test("does not cost the other answers then, and no force covers the two", async () => {
+    const { runJson, read, text } = setUp(
+      manifest + printResources("64Mi", "128Mi"),
+      live + printResources("256Mi # @kubectl-set=Update", "512Mi # @kubectl-set=Update"),
+    );
+    const clash = "--choose requests.memory=take-theirs --choose limits.memory=keep-mine";
+    const report = await runJson(`resolve ${clash} --choose image=take-theirs --choose replicas=keep-mine --write`);
+    expect(read()).toBe(text.replace("app:1", "app:2"));
+    expect(report).toMatchObject({ open: 2, succeeds: false, problem: expect.stringContaining("is left out") });
+    expect(JSON.stringify(report.steps)).not.toContain("--force-conflicts");
   });
 });
 

@@ -13,6 +13,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { predictObjectAfterApply, withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { keepsLiveValue } from "../../../checks/resolutions/public.ts";
 import { isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
@@ -203,7 +204,14 @@ async function withoutDeadValues(scope: SearchScope, field: RenderedField, edit:
   // A value that no template names any more is unused in other releases too, so a shared file may lose it.
   const rendersTheSame = async (texts: CandidateTexts): Promise<boolean> =>
     !("refusals" in (await searchEdit({ ...scope, policy: "chosen" }, goal, [{ texts }])));
-  return { ...edit, texts: await removeDeadValues(field, edit.texts, rendersTheSame) };
+  const { texts, names } = await removeDeadValues(field, edit.texts, rendersTheSame);
+  if (names.length === 0) return edit;
+  const step = `, and delete the unused ${formatList(names)}`;
+  const words =
+    edit.removalPlace === undefined
+      ? { instruction: edit.instruction + step }
+      : describeRemoval(edit.removalPlace + step);
+  return { ...edit, ...words, texts };
 }
 
 function introduce({ chartValue }: CandidateEdit): string {

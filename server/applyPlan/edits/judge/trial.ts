@@ -17,7 +17,7 @@ import { getPatchOriginal } from "../../../../shared/ownership/prediction/client
 import { isCurrentEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
-import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import type {
   ApplyOption,
@@ -54,7 +54,7 @@ import { noChange } from "../change.ts";
 import { describeNeededFlags } from "../neededFlags.ts";
 import { addPostRendererSteps } from "../postRendererSteps.ts";
 import type { Choice, UnitDispute, UnitObject } from "../unitObjects.ts";
-import { decidesToo, getCoupledIntent, getSnapshot, listDisputes } from "../unitObjects.ts";
+import { decidesToo, getSnapshot, listDisputes } from "../unitObjects.ts";
 import type { WrittenChoice } from "../writeChoices.ts";
 import { writeChoices } from "../writeChoices.ts";
 import { approve } from "./approve.ts";
@@ -71,11 +71,17 @@ export interface Trial {
   /** Whether some conflict has no chosen resolution. A forced apply would take over that field too. */
   readonly hasOpenConflict: boolean;
   readonly steps: Change;
+  readonly edited: EditedObjects;
   /** If dry runs were asked for, their reports for the objects that the choices change. */
   readonly dryRuns: ReadonlyMap<PlannedObject, DryRunReport>;
 }
 
 export interface TriedChoice extends WrittenChoice, Outcome {}
+
+export interface EarlierSteps extends Change {
+  /** The choices whose edits are among the `files`. They are played again, since a later choice may break them. */
+  readonly choices?: readonly WrittenChoice[];
+}
 
 /** Writes and approves the edit of one choice that has passed its trial together with others. */
 export async function approveAlone(choice: TriedChoice): Promise<ReturnType<typeof approve>> {
@@ -92,16 +98,16 @@ export async function approveAlone(choice: TriedChoice): Promise<ReturnType<type
  */
 export async function tryChoices(
   unitObjects: readonly UnitObject[],
-  choices: readonly Choice[],
+  newChoices: readonly Choice[],
   coversWholeApply: boolean,
-  earlier: Change = noChange,
+  earlier: EarlierSteps = noChange,
   onDryRun: PlanOptions["onDryRun"] = undefined,
 ): Promise<Trial | SimulationFailure> {
   await receiveSignals();
-  const contradiction = findContradiction(choices);
-  if (contradiction !== undefined) return { failure: contradiction };
-  const edits = await writeChoices(choices, earlier.files);
-  if ("failure" in edits) return edits;
+  const newEdits = await writeChoices(newChoices, earlier.files);
+  if ("failure" in newEdits) return newEdits;
+  const choices = [...(earlier.choices ?? []), ...newEdits.choices];
+  const edits = { ...newEdits, choices };
   const written = coversWholeApply || choices.length > 1 ? edits : await nameReachedObjects(edits, earlier.files);
   const objects =
     coversWholeApply || !choices.every(staysInObject) ? unitObjects : [...new Set(choices.map(({ object }) => object))];
@@ -169,6 +175,7 @@ export async function tryChoices(
     isAccepted: results.every(({ isAccepted }) => isAccepted),
     hasOpenConflict: results.some(({ hasOpenConflict }) => hasOpenConflict),
     steps: { files: written.files, targetIds, commands, options },
+    edited,
     dryRuns: new Map(results.flatMap(({ object, verified }) => (verified ? [[object.planned, verified]] : []))),
   };
 }
@@ -196,21 +203,6 @@ function listPossibleEffects(object: UnitObject): readonly ObjectEffects[] {
   const snapshot = action === "notChecked" && hook === undefined ? getSnapshot(object) : undefined;
   if (snapshot === undefined) return [];
   return [{ object: readLiveKey(object, snapshot), consequences: listPossibleConsequences(snapshot) }];
-}
-
-function findContradiction(choices: readonly Choice[]): string | undefined {
-  for (const choice of choices.filter(({ proposal }) => proposal.coupled !== undefined)) {
-    const other = choices.find(
-      (one) => decidesToo(choice, one) && one.proposal.intent !== getCoupledIntent(choice.proposal),
-    );
-    // A removal or an ignore rule covers only its own field, so the others can have another choice.
-    if (other === undefined || ["removal", "ignore-rule"].includes(choice.proposal.leaving ?? "")) continue;
-    const [name, otherName] = [choice, other].map(({ dispute }) => formatShortFieldPath(dispute.field.path));
-    return choice.proposal.intent === "leave"
-      ? `${name} can be left only together with ${otherName}`
-      : `the live ${name} is valid only with the live ${otherName}`;
-  }
-  return undefined;
 }
 
 /**

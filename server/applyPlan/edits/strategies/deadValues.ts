@@ -3,6 +3,7 @@
  * Invariant: a value goes only if the release renders the same objects with another value and without it. A file that
  * other releases may read loses it only if no template names it any more.
  */
+import { basename } from "node:path";
 import { isCollection, type Value } from "../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText } from "../../../../shared/manifest/keyPaths.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
@@ -16,15 +17,17 @@ const maxValuesFiles = 4;
 
 /**
  * Extends `texts`, the edit that leaves the field out, so that it also removes the chart values that are now unused.
- * `rendersTheSame` tests whether the release renders the same objects with other texts as with `texts`.
+ * `rendersTheSame` tests whether the release renders the same objects with other texts as with `texts`. `names` has
+ * each removed value with its file.
  */
 export async function removeDeadValues(
   field: RenderedField,
   texts: CandidateTexts,
   rendersTheSame: (texts: CandidateTexts) => Promise<boolean>,
-): Promise<CandidateTexts> {
+): Promise<{ readonly texts: CandidateTexts; readonly names: readonly string[] }> {
   const { unit } = field;
   let result = texts;
+  const names: string[] = [];
   for (const { file, offset, keys } of listValueLocations(field, texts).slice(0, maxValuesFiles)) {
     const readValue = (text: string | undefined): Value | undefined =>
       valueAtKeyPath(parseYamlDocumentAt(text ?? "", offset)?.value, keys);
@@ -41,10 +44,12 @@ export async function removeDeadValues(
       withoutValue &&
       (await rendersTheSame(withOtherValue)) &&
       (await rendersTheSame(withoutValue))
-    )
+    ) {
       result = withoutValue;
+      names.push(`${field.source?.chartValue?.path.join(".")} from ${basename(file)}`);
+    }
   }
-  return result;
+  return { texts: result, names };
 }
 
 /** Lists where the user's files set the field's value, the highest precedence first. */

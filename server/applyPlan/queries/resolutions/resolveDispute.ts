@@ -7,7 +7,7 @@
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { equalPaths, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
-import { type Intent, intents } from "../../../../shared/intents.ts";
+import { type Intent, intents, labelIntent } from "../../../../shared/intents.ts";
 import { rewordFinding, selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
@@ -41,7 +41,8 @@ import {
 import { adviseOnIgnoreRule, type Consequence } from "../../../checks/rules/public.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import { findRefusedEffect, hasHazard, selectEffects } from "../../edits/judge/policy.ts";
-import type { TriedChoice } from "../../edits/judge/trial.ts";
+import type { JudgedResult } from "../../edits/judge/result.ts";
+import type { Trial, TriedChoice } from "../../edits/judge/trial.ts";
 import { tryChoices } from "../../edits/judge/trial.ts";
 import { hasUnitToEdit, isEditedInPlace } from "../../edits/scope.ts";
 import type { Choice, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
@@ -192,6 +193,19 @@ export async function resolveDispute(
   };
 }
 
+/** Opens a field again if the judge of the whole result has refused its choice. */
+export function followRefusal<Resolved extends ResolvedDispute>(
+  resolved: Resolved,
+  { refusals }: JudgedResult,
+): Resolved {
+  const { target, choice, finding } = resolved;
+  const reason = refusals.get(target.dispute);
+  if (choice === undefined || reason === undefined) return resolved;
+  const refusal = `${labelIntent(choice.proposal.intent)} is left out, since ${reason}`;
+  const dispute = { ...finding.dispute, chosen: undefined, refusal };
+  return { ...resolved, choice: undefined, finding: { ...finding, dispute } };
+}
+
 /** Of a finding with several fields, the user must have named one that has the hidden value. */
 function isConsented({ hiddenPaths }: Proposal, finding: UnitDispute["finding"], { isNamed }: DisputeRequest): boolean {
   if (hiddenPaths === undefined || isNamed === undefined) return true;
@@ -283,11 +297,18 @@ async function tryIntent(
     const trial = await tryChoices(objects, [{ ...target, proposal }], false, earlier);
     if ("failure" in trial) firstFailure ??= trial;
     else if (trial.preview.files.some(({ path }) => isAddress(path))) firstFailure ??= { failure: addressObstacle };
+    else if (lacksEdit(proposal, trial)) firstFailure ??= { failure: "it would change no file" };
     else if (trial.choices[0] === undefined) continue;
     else if (writesPostRenderer(trial.choices[0])) firstPatch ??= { choice: trial.choices[0], trial };
     else return { choice: trial.choices[0], trial };
   }
   return firstPatch ?? firstFailure ?? { failure: "the result of the apply is not known" };
+}
+
+/** An option may stand for the edit, as a `--set` flag does. */
+function lacksEdit({ writes, leaving }: Proposal, { preview: { files, commands, options } }: Trial): boolean {
+  const stepCount = files.length + selectRequiredCommands(commands).length + options.length;
+  return (writes ?? leaving) !== undefined && stepCount === 0;
 }
 
 function explainRuleElsewhere(dispute: Dispute, proposal: Proposal): SimulationFailure {

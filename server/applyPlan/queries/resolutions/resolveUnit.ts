@@ -1,10 +1,9 @@
 import type { Intent } from "../../../../shared/intents.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { applyFails } from "../../../checks/rules/public.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
-import { noChange } from "../../edits/change.ts";
-import { hasRemainingCommands, type Trial, tryChoices } from "../../edits/judge/trial.ts";
+import { judgeChoices } from "../../edits/judge/result.ts";
+import { hasRemainingCommands, type Trial } from "../../edits/judge/trial.ts";
 import type { Choice, PlannedScope, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
 import {
   decidesToo,
@@ -20,7 +19,7 @@ import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
 import { buildDiffsByFinding } from "./findingDiffs.ts";
 import { createJointTrialFinder } from "./jointTrials.ts";
 import { findPatchMerges } from "./patchMerges.ts";
-import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
+import { followRefusal, type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 import { shortenCommands } from "./shortCommands.ts";
 
 export interface ResolvedUnit {
@@ -46,15 +45,17 @@ export async function resolveUnit(
   const hasSteps = merges !== undefined || (request.mergesPatches && objects.some(hasRemainingCommands));
   const diffsByFinding = buildDiffsByFinding(objects);
   const resolved = request.admits?.(unitId, disputeCount) === false ? [] : await resolveDisputes(objects, request);
-  const completedFindings = new Map(resolved.map(({ target, finding }) => [target.finding, finding]));
-  const trial =
-    completedFindings.size === 0 && !hasSteps
+  const result =
+    resolved.length === 0 && !hasSteps
       ? undefined
-      : await tryChoices(objects, listChoices(resolved), true, merges ?? noChange, request.verifiesResult && onDryRun);
-  const recipe = trial && (await toRecipe(objects, trial, request.commandFolder, merges !== undefined));
+      : await judgeChoices(objects, listChoices(resolved), merges, request.verifiesResult && onDryRun);
+  const completedFindings = new Map(
+    resolved.map((one) => [one.target.finding, (result ? followRefusal(one, result) : one).finding]),
+  );
+  const trial = result === undefined || "failure" in result.trial ? undefined : result.trial;
   return {
     complete(object) {
-      const verified = trial && "dryRuns" in trial ? trial.dryRuns.get(object) : undefined;
+      const verified = trial?.dryRuns.get(object);
       // The answer to the resolved object supersedes a refusal of the present one.
       const findings = object.findings
         .filter(({ code }) => !verified?.accepted || code !== applyFails.code)
@@ -65,7 +66,7 @@ export async function resolveUnit(
         });
       return { ...object, findings, ...(verified && { verified }) };
     },
-    recipe,
+    recipe: trial && toRecipe(objects, trial, request.commandFolder, merges !== undefined),
   };
 }
 
@@ -120,16 +121,15 @@ function listChoices(resolved: readonly ResolvedDispute[]): readonly Choice[] {
   return resolved.flatMap(({ choice }) => choice ?? []);
 }
 
-async function toRecipe(
+function toRecipe(
   objects: readonly UnitObject[],
-  trial: Trial | SimulationFailure,
+  trial: Trial,
   commandFolder: string | undefined,
   mergesPatch: boolean,
-): Promise<Recipe> {
-  if ("failure" in trial) return { kind: "failed", reason: trial.failure };
-  const preview = await shortenCommands(objects, trial, commandFolder);
-  const recipe = { kind: "tried", ...preview, isAccepted: trial.isAccepted } as const;
+): Recipe {
+  const { isAccepted, hasOpenConflict } = trial;
+  const recipe = { ...shortenCommands(objects, trial, commandFolder), isAccepted, hasOpenConflict };
   return mergesPatch
-    ? { ...recipe, mergesPatch, editTexts: ["merge the change into the patch", ...preview.editTexts] }
+    ? { ...recipe, mergesPatch, editTexts: ["merge the change into the patch", ...recipe.editTexts] }
     : recipe;
 }

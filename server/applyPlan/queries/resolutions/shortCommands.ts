@@ -5,7 +5,7 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { composeSetLastApplied, describeForgetting } from "../../../checks/fixes/public.ts";
 import { withCommands } from "../../../checks/resolutions/public.ts";
 import { describeFileForCommand } from "../../analysis/fileFixes.ts";
-import { type EditedObjects, judgeObjects } from "../../edits/judge/objects.ts";
+import type { EditedObjects } from "../../edits/judge/objects.ts";
 import type { Trial } from "../../edits/judge/trial.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { getSnapshot, type UnitObject } from "../../edits/unitObjects.ts";
@@ -14,13 +14,12 @@ import type { Preview } from "../../types/resolutions.ts";
 import { findKubectlSource } from "./applyLine.ts";
 
 /** `trial` must cover the whole apply. `folder` is where the commands are run, once the edits are saved. */
-export async function shortenCommands(
+export function shortenCommands(
   objects: readonly UnitObject[],
-  { preview, steps }: Trial,
+  { preview, steps, edited }: Trial,
   folder: string | undefined,
-): Promise<Preview> {
+): Preview {
   if (steps.options.length > 0 || !preview.commands.some(isForgetting)) return preview;
-  const edited = await judgeObjects(objects, steps, new Set());
   if (edited.created.length > 0) return preview;
   let { commands } = preview;
   for (const [scope, scopeObjects] of groupBy(objects, (object) => object.scope)) {

@@ -16,7 +16,8 @@ import type { UnitBuild } from "../../builds/builds.ts";
 import { noChange } from "../../edits/change.ts";
 import { noEdits } from "../../edits/judge/approve.ts";
 import { approveFix } from "../../edits/judge/objects.ts";
-import { hasRemainingCommands, tryChoices } from "../../edits/judge/trial.ts";
+import { type JudgedResult, judgeChoices } from "../../edits/judge/result.ts";
+import { hasRemainingCommands } from "../../edits/judge/trial.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { listScopeObjects } from "../../edits/scopePlan.ts";
 import { findSourceFile } from "../../edits/sourceFiles.ts";
@@ -27,7 +28,7 @@ import type { Change, FileEdits } from "../../types/change.ts";
 import type { LocatedUnownedField, UnitRemoval } from "../../types/review.ts";
 import { composeApplyLine } from "../resolutions/applyLine.ts";
 import { composeHelmLine } from "../resolutions/helmLine.ts";
-import type { ResolvedDispute } from "../resolutions/resolveDispute.ts";
+import { followRefusal, type ResolvedDispute } from "../resolutions/resolveDispute.ts";
 import { shortenCommands } from "../resolutions/shortCommands.ts";
 import { chooseUnasked, isInScope, maxDisputes, selectDisputes } from "./disputeChoices.ts";
 import {
@@ -80,7 +81,7 @@ export async function planUnitRemoval(
 
   const removed = toSteps(removal);
   const targets = disputes.filter((dispute) => !isRemoved(dispute, removal.fields));
-  const resolved: ChosenDispute[] = [];
+  const chosen: ChosenDispute[] = [];
   const findRow = (target: UnitDispute): LocatedUnownedField | undefined =>
     removal.fields.find(({ id }) => id === getDisputedFieldId(target));
   function preselect(target: UnitDispute): Intent | "recommended" | undefined {
@@ -88,10 +89,13 @@ export async function planUnitRemoval(
     return startsTickedInReview(target.dispute) ? "leave" : undefined;
   }
   if (review !== undefined)
-    resolved.push(...(await chooseInReview(objects, targets, removed, { ...options, review }, preselect)));
+    chosen.push(...(await chooseInReview(objects, targets, removed, { ...options, review }, preselect)));
   else
-    for (const target of targets)
-      resolved.push(await chooseUnasked(objects, target, findRow(target), removed, options));
+    for (const target of targets) chosen.push(await chooseUnasked(objects, target, findRow(target), removed, options));
+  const choices = chosen.flatMap(({ choice }) => choice ?? []);
+  // Without a choice, the result is judged only if there is something to show.
+  const result = choices.length === 0 ? undefined : await judgeChoices(objects, choices, removed);
+  const resolved = chosen.map((one) => (result ? followRefusal(one, result) : one));
   const reviewedObjects = review === undefined ? [] : objects.filter((object) => isInScope({ object }, options));
   const notices = reviewedObjects.flatMap((object) => listNotices(object, resolved, removal.fields));
   const hasSteps = review !== undefined && !review.onlyRemoves && objects.some(hasRemainingCommands);
@@ -104,7 +108,16 @@ export async function planUnitRemoval(
     disputes: resolved.map((result) => toReviewedDispute(result, getDisputedFieldId(result.target), scope)),
     notices,
     clusterName: findClusterName(objects),
-    ...(await combineSteps(scope, extent, objects, resolved, removed, options)),
+    ...(result === undefined && review === undefined
+      ? { verdict: await judgeApply(scope, extent, removed, []) }
+      : await describeResult(
+          scope,
+          extent,
+          objects,
+          resolved,
+          result ?? (await judgeChoices(objects, [], removed)),
+          options,
+        )),
   };
 }
 
@@ -172,32 +185,26 @@ function followResolution(field: LocatedUnownedField, resolved: ResolvedDispute 
   };
 }
 
-async function combineSteps(
+async function describeResult(
   scope: FixScope,
   extent: ReviewExtent,
   objects: readonly UnitObject[],
   resolved: readonly ChosenDispute[],
-  removed: Change,
+  { trial }: JudgedResult,
   { review, commandFolder = review?.commandFolder }: UnitRemovalOptions,
 ): Promise<Partial<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">>> {
-  const isReviewed = review !== undefined;
-  const choices = resolved.flatMap(({ choice }) => choice ?? []);
-  if (choices.length === 0 && !isReviewed) return { verdict: await judgeApply(scope, extent, removed, []) };
-  const trial = await tryChoices(objects, choices, true, removed);
   if ("failure" in trial)
     return {
       files: noEdits,
       verdict: { outcome: "fails", text: `These edits do not work together: ${trial.failure}` },
     };
-  const steps = trial.hasOpenConflict ? { ...trial.steps, options: [] } : trial.steps;
-  // Force waits for the open conflicts. A post-renderer's flags must not, or forcing those would undo its patch.
-  const options = trial.preview.options
-    .filter(({ enablesEdits }) => !trial.hasOpenConflict || enablesEdits)
-    .map((option) => (option.enablesEdits === "postRenderer" ? { ...option, text: "the post-renderer" } : option));
-  const preview = { ...(await shortenCommands(objects, trial, commandFolder)), options };
+  const { steps } = trial;
+  const options = trial.preview.options.map((option) =>
+    option.enablesEdits === "postRenderer" ? { ...option, text: "the post-renderer" } : option,
+  );
+  const preview = { ...shortenCommands(objects, trial, commandFolder), options };
   const verdict =
-    (isReviewed ? askForChoices(resolved) : undefined) ??
-    (await judgeApply(scope, extent, steps, preview.options, preview.effects));
+    (review && askForChoices(resolved)) ?? (await judgeApply(scope, extent, steps, preview.options, preview.effects));
   return {
     files: preview.files,
     preview,
