@@ -1,7 +1,7 @@
 /**
  * Finds the values in a file that may end up in a Secret: those of a chart, of a generator and of a deployer's
  * variables. A template can encode one or use a very short one, so no search for the Secret's data finds them all.
- * Instead, such a value is shown only if it is a switch, or if a rendering shows that it is a setting.
+ * Instead, such a value is shown only if it is a switch or a number, or if a rendering shows that it is a setting.
  */
 
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
@@ -10,12 +10,21 @@ import { kustomizationNames } from "../manifest/kustomizationNames.ts";
 import { type Range, shiftRange } from "../manifest/model.ts";
 import type { YamlNode } from "../yaml/node.ts";
 import { findContent, findText, getText } from "./scalarNodes.ts";
-import { isHarmless, unquote } from "./settingValues.ts";
+import { isHarmless, isSwitchOrNumber, unquote } from "./settingValues.ts";
 import { readTextLines, type TextLine } from "./textLines.ts";
 
-export interface KnownSettings {
-  /** The texts that a report may show anyway. Not for output. */
+export interface SettingTexts {
+  /** The texts that a report may show anyway. */
   readonly texts: ReadonlySet<string>;
+  /** The names of the objects and keys that the rendering refers to. */
+  readonly references: ReadonlySet<string>;
+}
+
+export const noSettingTexts: SettingTexts = { texts: new Set(), references: new Set() };
+
+export interface KnownSettings {
+  /** Costs a walk through the rendering, which only a printed line of a file needs. Not for output. */
+  readonly list: () => SettingTexts;
   /** Whether the deployer takes values or variables from ConfigMaps. */
   readonly readsConfigMaps: boolean;
 }
@@ -53,7 +62,8 @@ export function findPossibleSecretValues(
   const isValuesFile = !isConfiguration && !isManifest;
   const isValuesSource = settings.readsConfigMaps && /\bkind["']?: *["']?ConfigMap\b/.test(text);
   if (!isValuesFile && !isConfiguration && !isValuesSource && !deployerPattern.test(text)) return [];
-  const isSetting = (value: string): boolean => isHarmless(value) || settings.texts.has(value.trim());
+  const isSetting = (value: string): boolean =>
+    isHarmless(value) || isSwitchOrNumber(value.trim()) || settings.list().texts.has(value.trim());
   const followedTargets = new Set<YamlNode>();
 
   function findInNode(node: YamlNode, isValue: boolean): readonly Range[] {

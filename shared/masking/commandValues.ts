@@ -3,8 +3,7 @@
 import { encodeUtf8 } from "../util/encoding.ts";
 import { findLikelySecrets } from "./likelySecrets.ts";
 import { judgeName, namesSecret, type Secrecy } from "./secretNames.ts";
-import { isHarmless } from "./settingValues.ts";
-import { minSecretLength } from "./storedValues.ts";
+import { isHarmless, minSecretLength } from "./settingValues.ts";
 import { describeHiddenValue } from "./tokens.ts";
 
 /** Judges the name of a chart value, such as `auth.rootPassword`, key by key. */

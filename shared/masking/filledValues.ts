@@ -34,7 +34,7 @@ import {
 import type { SchemaType } from "../schema/model.ts";
 import { getFieldType } from "../schema/resolve.ts";
 import { getChildValue, listValueChildren } from "../typed/atPath.ts";
-import { minSecretLength } from "./storedValues.ts";
+import { minSecretLength } from "./settingValues.ts";
 import { type KeyedHashFunction, maskLine } from "./tokens.ts";
 
 export interface FilledValueOptions {

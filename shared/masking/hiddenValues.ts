@@ -22,15 +22,15 @@ import {
 } from "../fieldpath/value.ts";
 import type { Range } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { encodeBase64 } from "../util/encoding.ts";
-import type { KnownSettings } from "./chartValues.ts";
+import { type KnownSettings, noSettingTexts } from "./chartValues.ts";
 import { replaceFormerSecrets } from "./formerSecrets.ts";
 import { judgePath, mapTexts, maskLikelySecrets } from "./likelySecrets.ts";
 import { hasSecretKind } from "./maskSecret.ts";
 import { joinRanges } from "./ranges.ts";
-import { createTextSearch, createTokenSearch, type SecretSearch, withUrlDecoding } from "./secretSearch.ts";
+import { createTextSearch, createTokenSearch, type SecretSearch } from "./secretSearch.ts";
 import type { LikelySecret } from "./secretsInText.ts";
 import { isPlainText } from "./settingValues.ts";
+import { withBase64, withSpellings } from "./spellings.ts";
 import { type KeyedHashFunction, maskLine, maskText, readMaskedByteLength } from "./tokens.ts";
 
 /** The secrets of some objects, each as its text or as its token. Not for output. */
@@ -182,7 +182,11 @@ export function listLiveNames(object: Value | undefined): readonly string[] {
 }
 
 function createHider(secrets: Secrets, digest: KeyedHashFunction, options: HiderOptions): ValueHider {
-  const { showsHidden = false, publicTexts, settings = { texts: new Set(), readsConfigMaps: false } } = options;
+  const {
+    showsHidden = false,
+    publicTexts,
+    settings = { list: () => noSettingTexts, readsConfigMaps: false },
+  } = options;
   const certainSecrets = secrets.filter(({ isSuspected }) => !isSuspected);
   const search = createSearch(showsHidden ? certainSecrets : secrets, digest, publicTexts);
   const certainTexts = new Set(certainSecrets.map(({ text }) => text));
@@ -234,11 +238,12 @@ function createHider(secrets: Secrets, digest: KeyedHashFunction, options: Hider
 
 function createSearch(secrets: Secrets, digest: KeyedHashFunction, publicTexts?: ReadonlySet<string>): SecretSearch {
   const all = [...new Set(secrets.map(({ text }) => text))];
+  if (all.length === 0) return () => [];
   const isToken = (secret: string): boolean => readMaskedByteLength(secret) !== undefined;
   const texts = all.filter((secret) => !isToken(secret) && !isPlainText(secret) && !publicTexts?.has(secret));
-  const searchTexts = createTextSearch(texts.flatMap((text) => [text, encodeBase64(text)]));
+  const searchTexts = createTextSearch(texts.flatMap(withBase64));
   const searchTokens = createTokenSearch(all.filter(isToken), digest);
-  return withUrlDecoding((text) =>
+  return withSpellings((text) =>
     [...searchTexts(text), ...searchTokens(text)].filter(({ start, end }) => !publicTexts?.has(text.slice(start, end))),
   );
 }

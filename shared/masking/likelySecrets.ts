@@ -7,11 +7,13 @@
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import { parseJson, printJson } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { isList, isMap, mapItems, mapValues, stringAt, type Value } from "../fieldpath/value.ts";
+import { isList, isMap, listAt, mapItems, mapValues, stringAt, type Value } from "../fieldpath/value.ts";
 import type { Range } from "../manifest/model.ts";
 import { binarySearch } from "../util/collections.ts";
 import { withoutScheme } from "./namesInLine.ts";
 import { findCiphertexts } from "./objectDiffs.ts";
+import { findPasswordsInItems } from "./passwordArguments.ts";
+import { findPublicForms, isPublicForm } from "./publicForms.ts";
 import { replaceRanges } from "./ranges.ts";
 import { findSecretForms } from "./secretForms.ts";
 import { judgeEntry, judgeItem, judgeName, type Secrecy, suggestsSecret } from "./secretNames.ts";
@@ -35,11 +37,15 @@ export function maskLikelySecrets(
   );
 }
 
-/** Replaces each text and number that may be hidden. `likely` has the parts of it that may be a credential. */
+/**
+ * Replaces each text and number that may be hidden. `likely` has the parts of it that may be a credential. `command` is
+ * the program of which a list holds the arguments.
+ */
 export function mapTexts(
   value: Value,
   secrecy: Secrecy,
   replace: (text: string, likely: readonly LikelySecret[]) => string,
+  command: readonly Value[] = [],
 ): Value {
   if (isMap(value))
     return mapValues(value, (child, key) => {
@@ -49,10 +55,17 @@ export function mapTexts(
         child,
         judgeEntry(secrecy, key, (other) => stringAt(value, other)),
         replace,
+        key === "args" ? [value.get("image") ?? "", ...listAt(value, "command")] : [],
       );
     });
-  if (isList(value))
-    return mapItems(value, (item, index) => mapTexts(item, judgeItem(secrecy, value[index - 1]), replace));
+  if (isList(value)) {
+    const passwords = findPasswordsInItems(command, value);
+    return mapItems(value, (item, index) =>
+      mapTexts(item, judgeItem(secrecy, value[index - 1]), (text, likely) =>
+        replace(text, [...likely, ...withWords(text, passwords[index] ?? [])]),
+      ),
+    );
+  }
   if (value === null || typeof value === "boolean" || secrecy === "reference" || secrecy === "opaque") return value;
   const text = String(value);
   if (readMaskedByteLength(text) !== undefined && !/\s./.test(text)) return value;
@@ -78,23 +91,37 @@ export function judgePath(path: FieldPath): Secrecy {
 
 export function findLikelySecrets(text: string, secrecy: Secrecy): readonly LikelySecret[] {
   if (secrecy === "reference" || secrecy === "opaque" || isHarmless(text)) return [];
-  const isByLine = !suggestsSecret(secrecy) || hasKeyedLines(text);
-  const parts = [
+  const isByLine = !suggestsSecret(secrecy) || secrecy === "user" || hasKeyedLines(text);
+  const parts = withoutPublicForms(text, [
     ...findSecretsInText(text, isByLine ? secrecy : "plain"),
-    ...findSecretForms(text, secrecy === "identifier").map(({ start, end }) => ({
-      start,
-      end,
-      word: text.slice(start, end),
-    })),
-  ];
+    ...withWords(text, findSecretForms(text, secrecy === "identifier")),
+  ]);
   const ciphertexts = isByLine && parts.length === 0 ? [] : findCiphertexts(text);
   if (ciphertexts.length > 0) return parts.filter((secret) => !startsInOne(secret, ciphertexts));
   if (isByLine || containsMaskToken(text) || isSettingValue(secrecy, text)) return parts;
   return [{ start: 0, end: text.length, word: withoutScheme(text.trim()) }, ...parts];
 }
 
+export function withWords(text: string, ranges: readonly Range[]): readonly LikelySecret[] {
+  return ranges.map(({ start, end }) => ({ start, end, word: text.slice(start, end) }));
+}
+
+/** A secret that starts with a public form may go on after it. One that starts inside it only took a name from it. */
+function withoutPublicForms(text: string, secrets: readonly LikelySecret[]): readonly LikelySecret[] {
+  const forms = secrets.length === 0 ? [] : findPublicForms(text);
+  return secrets.filter(({ start, end }) => {
+    const form = findNextRange(start, forms);
+    if (form === undefined || form.start > start) return true;
+    return form.start === start && form.end < end && !isPublicForm(text.slice(start, end));
+  });
+}
+
 /** Whether a secret starts in one of the sorted ranges, or at the quote before it. */
 function startsInOne({ start }: Range, ranges: readonly Range[]): boolean {
-  const range = ranges[binarySearch(0, ranges.length, (index) => (ranges[index]?.end ?? 0) > start)];
-  return range !== undefined && range.start <= start + 1;
+  return (findNextRange(start, ranges)?.start ?? Number.POSITIVE_INFINITY) <= start + 1;
+}
+
+/** Finds the first of the sorted ranges that ends after an offset. */
+function findNextRange(offset: number, ranges: readonly Range[]): Range | undefined {
+  return ranges[binarySearch(0, ranges.length, (index) => (ranges[index]?.end ?? 0) > offset)];
 }

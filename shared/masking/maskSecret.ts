@@ -12,7 +12,8 @@
  *
  * A password outside a Secret is needed whole, to validate and to edit. `hiddenValues.ts` decides once for a plan which
  * of those are hidden, and `server/applyPlan/masking` applies that before any printer:
- * - `likelySecrets.ts` finds them by their names and forms, and `secretSearch.ts` wherever else they, or a Secret's value, occur.
+ * - `likelySecrets.ts` finds them by their names and forms, and `secretSearch.ts` wherever else they, or a Secret's
+ *   value, occur. `spellings.ts` extends each search to escaped and encoded text.
  * - `secretNames.ts` is the one judge of names. `chartSecrets.ts` adds a chart's values, and `formerSecrets.ts` what a
  *   field had before it got a secret.
  * - `quotedValues.ts` takes them out of a sentence, and `sourceValues.ts` out of a file's lines and an edit's diff.

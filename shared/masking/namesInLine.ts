@@ -68,10 +68,16 @@ function isLabel(word: Word | undefined, pattern: RegExp): boolean {
 /** These announce a secret in any sentence, unlike "key" or "auth". */
 const strongNamePattern = /pass(?:w|phrase|\b)|pwd|secret|token/i;
 
+/** nginx and Apache pass a request on to an address, which may be any word. A login in it shows by its form. */
+const proxyDirectivePattern =
+  /^\S{0,200}?(?:(?:proxy|[fs](?:ast)?cgi|uwsgi|grpc|memcached)_pass\s{1,99}[^\s;]{1,999};|ProxyPass\w{0,30} {1,99}"?(?:[/^]|\w{1,9}:\/\/))/;
+
 /** What a word says of the text after it. It is `plain` if the word does not stand there as a name. */
 function judgeWordAsName({ text, contentStart }: TextLine, { name, start, hasSeparator, nextStart }: Word): Secrecy {
   const isHostOrImage = name.startsWith("//") || (name.includes("/") && !strongNamePattern.test(name));
-  const secrecy = isHostOrImage ? "plain" : judgeName("plain", name);
+  const isProxyDirective = !hasSeparator && proxyDirectivePattern.test(text.slice(start, start + maxWordLength));
+  const isFlagWithVariable = !hasSeparator && /^-\w\$/.test(name);
+  const secrecy = isHostOrImage || isProxyDirective || isFlagWithVariable ? "plain" : judgeName("plain", name);
   if (!suggestsSecret(secrecy) || hasSeparator || start === contentStart || name.startsWith("-")) return secrecy;
   // In the middle of a line, only what follows tells `X-Api-Key "abc"` from "any key to go on".
   const rest = text.slice(nextStart, nextStart + maxWordLength);

@@ -1,26 +1,47 @@
 /** Hides likely credentials in a credential plugin's output. */
 
+import { findMatches, replaceRanges } from "./ranges.ts";
+import { judgeName, namesSecret } from "./secretNames.ts";
+import { createSpellingSearch } from "./spellings.ts";
+
 export const hiddenCredential = "[hidden]";
 /** A shorter value, such as "true", would also hide ordinary words. */
 const minCredentialLength = 8;
 
-const namedCredential =
-  /(\bbearer\s+|\bauthorization["']?:\s*["']?basic\s+|(?:token|secret|password|assertion|(?:api|access)[_-]?key)["']?\s*[:=]\s*["']?)[^\s"']+/gi;
+const afterScheme = /(?<=\bbearer\s{1,9}|\bauthorization["']?:\s{0,9}["']?basic\s{1,9})[^\s"']+/gi;
+/** The value may hold further names, so it is not taken. */
+const namedValue = /(?<![\w.-])([\w.-]{1,100})["']?\s{0,9}[:=]\s{0,9}["']?(?=([^\s"']{1,9999}))/g;
 const namedCode = /(\bcode["']?\s*[:=]\s*["']?)([^\s"']+)/gi;
 /** After "code: ", a word or a status number is the reason of the failure. */
 const wordOrStatus = /^(?:[A-Z]?[a-z]{1,15}|\d{1,3})[.,:]?$/;
 const longWord = /[A-Za-z0-9+=_-][A-Za-z0-9+=_.-]{39,}/g;
 
 export function hideCredentials(text: string, credentials: readonly string[]): string {
-  return credentials
-    .filter(({ length }) => length >= minCredentialLength)
-    .reduce((result, credential) => result.replaceAll(credential, hiddenCredential), text);
+  const search = createSpellingSearch(
+    credentials.filter(({ length }) => length >= minCredentialLength),
+    true,
+  );
+  return replaceRanges(text, search(text), () => hiddenCredential);
+}
+
+export function isCredentialName(name: string): boolean {
+  return namesSecret(judgeName("plain", name));
+}
+
+/** A sentence such as "authentication: failed" names a login too, but what follows it is the reason. */
+function hideNamedValues(text: string): string {
+  const ranges = [...text.matchAll(namedValue)].flatMap(({ 0: label, 1: name = "", 2: value = "", index }) => {
+    const isReason = judgeName("plain", name) === "login" && wordOrStatus.test(value);
+    return isCredentialName(name) && !isReason
+      ? { start: index + label.length, end: index + label.length + value.length }
+      : [];
+  });
+  return replaceRanges(text, [...ranges, ...findMatches(text, afterScheme)], () => hiddenCredential);
 }
 
 /** For a failure, which may be saved in a report: hides what follows a name such as `token`, and long words. */
 export function redactCredentials(line: string): string {
-  return line
-    .replace(namedCredential, "$1[hidden]")
+  return hideNamedValues(line)
     .replace(namedCode, (match, name: string, value: string) =>
       name.endsWith(": ") && wordOrStatus.test(value) ? match : name + hiddenCredential,
     )
@@ -31,12 +52,12 @@ export function redactCredentials(line: string): string {
 export function redactSignInLine(line: string): string {
   return line
     .replace(/(https?:\/\/)[^\s/@]{1,500}@/g, "$1[hidden]@")
-    .replace(/([?&#][\w-]{0,30}(?:token|secret|password|assertion|(?:api|access)[_-]?key))=[^\s&"']+/gi, "$1=[hidden]")
+    .replace(/(?<=[?&#])([\w-]{1,50})=[^\s&"']+/g, (match, name: string) =>
+      isCredentialName(name) ? `${name}=[hidden]` : match,
+    )
     .replace(/([?&#]code)=[^\s&"']{20,}/g, "$1=[hidden]")
     .replace(/(?<![\w-])eyJ[\w-]{8,}\.[\w.-]+/g, "[hidden]")
     .split(/(?<=^|[\s(<])(https?:\/\/[^\s"']+)/)
-    .map((part, index) =>
-      index % 2 === 1 ? part : part.replace(namedCredential, "$1[hidden]").replace(longWord, "[hidden]"),
-    )
+    .map((part, index) => (index % 2 === 1 ? part : hideNamedValues(part).replace(longWord, "[hidden]")))
     .join("");
 }

@@ -2,7 +2,7 @@
 
 import { listScalarTexts, type Value } from "../fieldpath/value.ts";
 import { encodeBase64 } from "../util/encoding.ts";
-import { minSecretLength } from "./storedValues.ts";
+import { minSecretLength } from "./settingValues.ts";
 
 /** An input of a rendering whose values no edit may copy. It holds them in a function, so no report can print them. */
 export interface PrivateInput {

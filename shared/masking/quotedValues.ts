@@ -5,7 +5,8 @@ import { binarySearch } from "../util/collections.ts";
 import { describeHiddenText } from "./commandValues.ts";
 import { joinRanges, replaceRanges } from "./ranges.ts";
 import { createTextSearch, type SecretSearch } from "./secretSearch.ts";
-import { minSecretLength } from "./storedValues.ts";
+import { minSecretLength } from "./settingValues.ts";
+import { withBase64, withSpellings } from "./spellings.ts";
 
 /** No sentence has a longer excerpt of a value. */
 const maxExcerptLength = 300;
@@ -13,15 +14,18 @@ const maxExcerptLength = 300;
 /** A word that is too short for `createTextSearch`, between spaces, quotes or punctuation. */
 const shortWordPattern = /(?<![^\s"'=([])[^\s"']{1,3}?(?=[\s"',;)\]]|\.?$|\.\s)/g;
 
-/** Creates a search for the texts, as JSON and a shell escape them too, and for their excerpts. */
+/** A command may quote a patch for a shell, whose JSON has JSON in a text. */
+const maxQuotingDepth = 3;
+
+/** Creates a search for the texts in each spelling, and for their excerpts. */
 export function createQuoteSearch(hiddenTexts: readonly string[]): SecretSearch {
   if (hiddenTexts.length === 0) return () => [];
-  const forms = new Set(hiddenTexts.flatMap(listQuotedForms));
-  const searchWhole = createTextSearch(forms);
+  const forms = new Set(hiddenTexts);
+  const searchWhole = createTextSearch(hiddenTexts.flatMap(withBase64));
   const joinedForms = [...forms].join("\n");
   const measure = (cut: (length: number) => string, maxLength: number): number =>
     binarySearch(1, Math.min(maxLength, maxExcerptLength) + 1, (length) => !joinedForms.includes(cut(length))) - 1;
-  return (sentence) => {
+  return withSpellings((sentence) => {
     const excerpts = listEllipses(sentence).flatMap((index) => [
       { start: index - measure((length) => sentence.slice(index - length, index), index), end: index },
       {
@@ -35,7 +39,7 @@ export function createQuoteSearch(hiddenTexts: readonly string[]): SecretSearch 
     );
     const longExcerpts = excerpts.filter(({ start, end }) => end - start >= minSecretLength);
     return [...searchWhole(sentence), ...longExcerpts, ...shortTexts];
-  };
+  }, maxQuotingDepth);
 }
 
 /** Masking the "a" of a sentence would garble it, and tell the reader that this is the password. */
@@ -44,12 +48,6 @@ function isProse(sentence: string, word: string, index: number): boolean {
     /^(?:an?|the|and|or|as|at|be|by|for|has|i[fnst]|not?|o[fn]|so|to|you)$/.test(word) &&
     sentence.charAt(index - 1) === " "
   );
-}
-
-function listQuotedForms(text: string): readonly string[] {
-  const escapeAsJson = (plain: string): string => JSON.stringify(plain).slice(1, -1);
-  const forms = [text, escapeAsJson(text), escapeAsJson(escapeAsJson(text))];
-  return [...forms, ...forms.map((form) => form.replaceAll("'", "'\\''"))];
 }
 
 function listEllipses(sentence: string): readonly number[] {

@@ -1,6 +1,13 @@
-/** Replaces the parts of a text that several searches have found. */
+/** Finds, joins and replaces parts of a text. */
 
 import type { Range } from "../manifest/model.ts";
+
+export function findMatches(text: string, pattern: RegExp, offset = 0): readonly Range[] {
+  return [...text.matchAll(pattern)].map(({ 0: match, index }) => ({
+    start: offset + index,
+    end: offset + index + match.length,
+  }));
+}
 
 /** Sorts ranges, and joins those that overlap. */
 export function joinRanges(ranges: readonly Range[]): readonly Range[] {

@@ -4,8 +4,9 @@
  */
 
 import type { Range } from "../manifest/model.ts";
+import { findPasswordArguments } from "./passwordArguments.ts";
 import { findRandomRuns } from "./randomRuns.ts";
-import { joinRanges } from "./ranges.ts";
+import { findMatches, joinRanges } from "./ranges.ts";
 import { isHarmless, isReadable } from "./settingValues.ts";
 import { replaceMaskTokens } from "./tokens.ts";
 
@@ -16,6 +17,8 @@ export function findSecretForms(maskedText: string, isIdentifier: boolean): read
   return joinRanges([
     ...findPemLines(text),
     ...findLogins(text),
+    ...findPasswordArguments(text),
+    ...(isIdentifier ? [] : findMatches(text, wholeLoginPattern)),
     ...findMatches(text, prefixedTokenPattern),
     ...findRandomRuns(text, isIdentifier),
   ]);
@@ -38,13 +41,21 @@ const prefixedTokenPattern =
 const urlPasswordPattern = /(?<=:\/\/[^\s:/@]{0,200}:)(?!\d{1,5}[/?#])[^\s"'@]{1,200}(?:@[^\s"'@/]{1,200}){0,5}/;
 
 /** `user:password@host`, as in the address of a MySQL database. */
-const barePasswordPattern = /(?<=:)[^:@/\s"'][^:/\s]{0,200}/;
+const barePasswordPattern = /(?<=:)(?<!mailto:)[^:@/\s"'][^:/\s]{0,200}/;
 
 /** A password may hold an unescaped "@", so it ends at the last one before the host. After a quote, "@" starts a JSON key. */
 const passwordPattern = new RegExp(
   `(?:${urlPasswordPattern.source}|${barePasswordPattern.source})(?<!")(?=@(?!sha256:))`,
   "g",
 );
+
+/** Oracle's `user/password@host`. Without its prefix or a port, that may be a repository and its version. */
+const oraclePasswordPattern =
+  /(?<=:oracle:\w{1,9}:[^\s/@]{1,99}\/)\S{1,200}(?=@)|(?<=(?<![^\s"'=])[\w$#]{1,99}\/)[^\s/]{1,200}(?=@(?:\/\/|\(|(?!sha256:)[\w.-]{1,200}:(?:\d|\/\/)))/g;
+
+/** A text that is only `user:password`, if capitals and digits tell it from an image, a port or a permission. */
+const wholeLoginPattern =
+  /(?<=^[a-z][\w.@-]{0,99}:)(?![vV]?\d{1,9}\.|(?:[A-Z][a-z]{1,20}\d?){3,9}$)(?=.{0,99}[a-z])(?=.{0,99}[A-Z])(?=.{0,99}\d)[^\s:/]{8,99}$/g;
 
 /** Over HTTP, a user without a password is a token. */
 const tokenUserPattern = /(?<=\bhttps?:\/\/)[^\s:/@"']{1,200}(?=:?@)/g;
@@ -59,14 +70,8 @@ function findLogins(text: string): readonly Range[] {
   const read = ({ start, end }: Range): string => text.slice(start, end);
   return [
     ...findMatches(text, passwordPattern),
+    ...findMatches(text, oraclePasswordPattern),
     ...findMatches(text, tokenUserPattern),
     ...findMatches(text, possibleTokenPattern).filter((range) => !isReadable(read(range))),
   ].filter((range) => !isHarmless(read(range)));
-}
-
-function findMatches(text: string, pattern: RegExp, offset = 0): readonly Range[] {
-  return [...text.matchAll(pattern)].map(({ 0: match, index }) => ({
-    start: offset + index,
-    end: offset + index + match.length,
-  }));
 }

@@ -13,19 +13,31 @@ import { isBareFlag } from "../util/arguments.ts";
  * - `login`: as a single value it is a credential, like `REDIS_AUTH`. As a map it groups settings, like `auth`.
  * - `account`: an unknown noun of a login, like `auth.robot`. It may say whose password this is, so a word is hidden.
  * - `related`: a setting about a secret, like `AUTH_PROVIDER`. It is hidden only if it looks like one.
+ * - `user`: it says who logs in, like `SMTP_LOGIN`. It is hidden only if a password follows, as in `ann:word`.
  * - `identifier`: a digest, a version or a label, in which hexadecimal digits are no sign of a secret.
  * - `reference`: it names another object or an image.
  * - `opaque`: a schema or ciphertext.
  */
 export type Secrecy =
-  "password" | "credential" | "login" | "account" | "related" | "identifier" | "reference" | "opaque" | "plain";
+  | "password"
+  | "credential"
+  | "login"
+  | "account"
+  | "related"
+  | "user"
+  | "identifier"
+  | "reference"
+  | "opaque"
+  | "plain";
 
 const fragmentPattern =
-  /pass|pwd|pw(?![a-z\d-])|secret|token|credential|creds|key|cert|salt|auth|licen[cs]e|dsn|private/i;
+  /pass|pwd|pw(?![a-z\d-])|secret|token|credential|creds|key|cert|salt|auth|licen[cs]e|dsn|private|assertion|pin(?![a-z])/i;
+
+const userNamePattern = /(?:user(?:s|name|info)?|logins?|(?<!service)accounts?|admin)$/i;
 
 /** A quick test that spares most texts the reading of their words. */
 export function mayHaveSecretName(text: string): boolean {
-  return fragmentPattern.test(text);
+  return fragmentPattern.test(text) || /user|login|account|admin/i.test(text);
 }
 
 const toSet = (words: string): ReadonlySet<string> => new Set(words.split(/\s+/));
@@ -51,9 +63,7 @@ const propertyNouns = toSet(`enabled enable disabled disable required optional v
 const formWords = toSet("yaml yml json toml ini conf cfg properties env txt xml pem b64 base64 hex");
 
 /** After a word such as `auth`, these nouns hold the credential. */
-const contentNouns = toSet(
-  "value data string code pin hash users accounts login logins basic bearer jwt psk community",
-);
+const contentNouns = toSet("value data string code hash users accounts login logins basic bearer jwt psk community");
 
 /** The settings of a login, also in the plural. After `password` or `key` they may say whose it is. */
 const loginNouns = toSet(`user id role group org organization tenant email database db server service upstream
@@ -88,8 +98,8 @@ function splitWords(name: string): readonly string[] {
 function judgeWord(word: string, previous = ""): Secrecy {
   if (word === "pass" && upstreamWords.has(previous)) return "credential";
   if (word === "key" && lookupWords.has(previous)) return "related";
-  if (/^(?:pass(?:words?|wd|phrases?|codes?)?|pwd?|secret)$/.test(word)) return "password";
-  if (/^(?:secrets|tokens?|credentials?|creds|keys?|salts?|dsn)$/.test(word)) return "credential";
+  if (/^(?:pass(?:words?|wd|phrases?|codes?)?|pwd?|secret|pin)$/.test(word)) return "password";
+  if (/^(?:secrets|tokens?|credentials?|creds|keys?|salts?|dsn|assertion)$/.test(word)) return "credential";
   if (/^(?:auth|authorization|authentication|licen[cs]e|private|key(?:store|ring|tab|pair))$/.test(word))
     return "login";
   return fragmentPattern.test(word) ? "related" : "plain";
@@ -100,12 +110,14 @@ const referenceNamePattern =
 
 /** `parent` is what the names further up say. */
 export function judgeName(parent: Secrecy, fullName: string): Secrecy {
+  if (parent === "user") return judgeName("plain", fullName);
   // The domain of a label or annotation names a tool, such as cert-manager.io.
   const name = fullName.includes("/") ? fullName.replace(/^[\w-]{1,63}\.[\w.-]{1,200}\//, "") : fullName;
   if (parent === "opaque" || /^(?:openAPIV3Schema|encryptedData|encryptedItems)$/.test(name)) return "opaque";
   if (referenceNamePattern.test(name) || (parent === "reference" && name === "key")) return "reference";
   if (suggestsSecret(parent) && name === "items") return "reference";
   const secrecy = suggestsSecret(parent) || fragmentPattern.test(name) ? judgeWords(parent, splitWords(name)) : parent;
+  if (secrecy === "plain" && userNamePattern.test(name)) return "user";
   return secrecy === "plain" && namesIdentifier(name) ? "identifier" : secrecy;
 }
 

@@ -4,8 +4,7 @@ import type { Range } from "../manifest/model.ts";
 import { getOrCompute, groupBy } from "../util/collections.ts";
 import { encodeUtf8 } from "../util/encoding.ts";
 import { decodeBase64Bytes } from "../yaml/resolveScalar.ts";
-import { isPlainText } from "./settingValues.ts";
-import { minSecretLength } from "./storedValues.ts";
+import { isPlainText, minSecretLength } from "./settingValues.ts";
 import { createMaskToken, hashPrefixAt, type KeyedHashFunction, prefixLength, readTokenPrefix } from "./tokens.ts";
 
 export type SecretSearch = (text: string) => readonly Range[];
@@ -13,8 +12,11 @@ export type SecretSearch = (text: string) => readonly Range[];
 /** How many characters one search compares. Beyond that, whatever starts like a secret counts as one. */
 const maxComparedLength = 20_000_000;
 
-/** Searches for known texts. A plain one counts only as a whole word, and a very short one only as the whole text. */
-export function createTextSearch(secrets: Iterable<string>): SecretSearch {
+/**
+ * Searches for known texts. A very short one counts only as the whole text, and a plain one only as a whole word, unless
+ * `isInWords` is set.
+ */
+export function createTextSearch(secrets: Iterable<string>, isInWords = false): SecretSearch {
   const secretSet = new Set(secrets);
   const lengthsByPrefix = new Map<string, Set<number>>();
   for (const secret of secretSet)
@@ -34,7 +36,7 @@ export function createTextSearch(secrets: Iterable<string>): SecretSearch {
         const candidate = text.slice(start, end);
         if (!secretSet.has(candidate)) continue;
         const isInWord = /[\w-]/.test(text.charAt(start - 1) + text.charAt(end));
-        if (!isInWord || !isPlainText(candidate)) ranges.push({ start, end });
+        if (isInWords || !isInWord || !isPlainText(candidate)) ranges.push({ start, end });
       }
     return ranges;
   };
@@ -80,25 +82,6 @@ export function createTokenSearch(tokens: Iterable<string>, digest: KeyedHashFun
     });
     return [...ranges.filter(({ start, end }) => !isPlainText(text.slice(start, end))), ...encodedRanges];
   };
-}
-
-/** Extends a search to the percent-encoded parts of a text, as a template's `urlquery` writes them. */
-export function withUrlDecoding(search: SecretSearch): SecretSearch {
-  return (text) => {
-    if (!text.includes("%")) return search(text);
-    const encodedRanges = [...text.matchAll(/[\w.~!*()+%-]+/g)].flatMap(({ 0: word, index }) =>
-      word.includes("%") && search(decodeUrlPart(word)).length > 0 ? { start: index, end: index + word.length } : [],
-    );
-    return [...search(text), ...encodedRanges];
-  };
-}
-
-function decodeUrlPart(text: string): string {
-  try {
-    return decodeURIComponent(text.replaceAll("+", " "));
-  } catch {
-    return text;
-  }
 }
 
 const lineFeed = 10;

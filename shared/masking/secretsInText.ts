@@ -97,6 +97,7 @@ const valueEndPattern = new RegExp(
   [
     /\s#/, // a comment
     /\s--?[a-z]/, // a flag
+    /;(?:\s|\})/, // the next statement
     /<\//, // a closing tag
     /(?:[,;&]\s?|\s)["']?[a-z][\w.-]{0,100}["']?(?:: |":|=[^=\s])/, // the next key
     /(?:[,;\\]|\s\/?[>\\])$/, // punctuation at the end of the line

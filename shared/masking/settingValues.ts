@@ -1,5 +1,6 @@
 /** Judges a value whose name suggests a secret: is it a setting all the same? In doubt, it is not. */
 
+import { isPublicForm } from "./publicForms.ts";
 import { namesSecret, type Secrecy, suggestsSecret } from "./secretNames.ts";
 
 /** These are no secret under any name. */
@@ -34,13 +35,25 @@ const timePattern = /^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:\d\d)$/;
 export function isSettingValue(secrecy: Secrecy, text: string): boolean {
   if (!suggestsSecret(secrecy) || isHarmless(text)) return true;
   const value = unquote(text.trim());
+  if (secrecy === "user") return !userWithPasswordPattern.test(value) || hostPattern.test(value);
+  if (isPublicForm(value)) return true;
   if (secrecy === "password" || value.length > maxSettingLength) return false;
-  if (switchPattern.test(value) || measurePattern.test(value) || timePattern.test(value) || isAddress(value))
-    return true;
-  if (/^-?\d+(?:\.\d+)?$/.test(value)) return isAmount(value, namesSecret(secrecy) ? 3 : 5);
+  if (numberPattern.test(value)) return isAmount(value, namesSecret(secrecy) ? 3 : 5);
+  if (isSwitchOrNumber(value) || timePattern.test(value) || isAddress(value)) return true;
   if (namesSecret(secrecy) || loginPattern.test(value) || !isReadable(value)) return false;
   return secrecy === "related" || structurePattern.test(value);
 }
+
+const numberPattern = /^-?\d+(?:\.\d+)?$/;
+
+/** Whether a text is a switch, a quantity, or a number that is too short or too round for a PIN. */
+export function isSwitchOrNumber(text: string): boolean {
+  return switchPattern.test(text) || measurePattern.test(text) || (numberPattern.test(text) && isAmount(text, 5));
+}
+
+/** Kubernetes and AWS have colons in the names of users, and a container runs as `UID:GID`. */
+const userWithPasswordPattern =
+  /^(?!system:|arn:|\d{1,10}:\d{1,10}$)[\w.@+\\-]{1,100}:(?!\/\/|\$\{?[A-Z_]{1,99}\}?$|\{\{)\S/;
 
 /** A flag, a list, a path or an assignment. Words without such a structure may be a password that a person chose. */
 const structurePattern = /^--|[,/=]/;
@@ -64,7 +77,8 @@ const pathPattern =
 /** A URL, a host or a file, without a login or a query. The path of a webhook is its credential, so it must be readable. */
 function isAddress(text: string): boolean {
   const url = urlPattern.exec(text);
-  if (url !== null) return isReadable(url[1] ?? "");
+  // A uid before the end of a path names a tenant.
+  if (url !== null) return isReadable(url[1]?.replace(/^\/[\da-f]{8}-[\da-f-]{27}(?=\/\w)/, "") ?? "");
   return hostPattern.test(text) || (pathPattern.test(text) && isReadable(text));
 }
 
@@ -104,6 +118,9 @@ export function isPlainText(text: string): boolean {
   const isWord = text.length < minWordLength && /^(?:[A-Z]?[a-z ._/-]+|[A-Z_]+)$/.test(text);
   return isWord || /^v?\d{1,5}(?:\.\d{1,5}){1,3}$|^\d{1,5}[A-Za-z]{1,2}$/.test(text) || isHarmless(text);
 }
+
+/** Shorter values are not searched for, since they match other text by chance. */
+export const minSecretLength = 4;
 
 /** A text of fewer characters matches others by chance. */
 const minDistinctLength = 6;

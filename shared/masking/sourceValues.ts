@@ -5,10 +5,11 @@
 
 import { type DocumentSyntaxTrees, parseDocumentTrees, splitDocuments } from "../manifest/documents.ts";
 import { type Range, shiftRange } from "../manifest/model.ts";
-import { resolveAlias, type YamlNode } from "../yaml/node.ts";
+import { resolveAlias, type ScalarNode, type YamlNode } from "../yaml/node.ts";
 import { findPossibleSecretValues, hasInlineValues } from "./chartValues.ts";
 import type { ValueHider } from "./hiddenValues.ts";
-import { findLikelySecrets } from "./likelySecrets.ts";
+import { findLikelySecrets, withWords } from "./likelySecrets.ts";
+import { findPasswordsInItems } from "./passwordArguments.ts";
 import { createQuoteSearch } from "./quotedValues.ts";
 import { replaceWithDots } from "./ranges.ts";
 import { findSecretData, redactSecretObjects } from "./redactSource.ts";
@@ -16,8 +17,7 @@ import { findContent, findText, getText } from "./scalarNodes.ts";
 import { findSecretForms } from "./secretForms.ts";
 import { judgeEntry, judgeItem, type Secrecy } from "./secretNames.ts";
 import type { SecretSearch } from "./secretSearch.ts";
-import { isHarmless, isPlainText } from "./settingValues.ts";
-import { minSecretLength } from "./storedValues.ts";
+import { isHarmless, isPlainText, minSecretLength } from "./settingValues.ts";
 
 /** Gives a file's text with dots for what is hidden. `formerText` is the text before the edits that led to it. */
 export type SourceRedactor = (file: string, text: string, formerText?: string) => string;
@@ -36,7 +36,8 @@ export interface SourceSecrets {
   readonly isOutline?: true;
 }
 
-type NamedSearch = (text: string, secrecy: Secrecy) => readonly Range[];
+/** `passwords` are those that a text has as an argument in a list. */
+type NamedSearch = (text: string, secrecy: Secrecy, passwords?: readonly Range[]) => readonly Range[];
 
 export function createSourceRedactor({
   written,
@@ -44,13 +45,16 @@ export function createSourceRedactor({
   outsideManifest,
   isOutline,
 }: SourceSecrets): SourceRedactor {
-  const find: NamedSearch = (text, secrecy) =>
-    findLikelySecrets(text, secrecy).filter((secret) => written.hides(secret, text));
+  const find: NamedSearch = (text, secrecy, passwords = []) =>
+    [...findLikelySecrets(text, secrecy), ...withWords(text, passwords)].filter((secret) =>
+      written.hides(secret, text),
+    );
   // A Secret's value is hidden at its source however plain it is, unless it is a switch or a small number.
-  const findInValues: NamedSearch = (text, secrecy) =>
+  const findInValues: NamedSearch = (text, secrecy, passwords) =>
     text.length >= minSecretLength && !isHarmless(text) && written.isCertain(text)
       ? [{ start: 0, end: text.length }]
-      : find(text, secrecy);
+      : find(text, secrecy, passwords);
+  const isReference = (text: string): boolean => written.settings.list().references.has(text);
   function findInDocument(text: string, { roots, error, hasTemplateSyntax }: DocumentSyntaxTrees): readonly Range[] {
     if (error !== undefined || hasTemplateSyntax)
       return [...outsideManifest(text), ...find(text, "plain"), ...findSecretData(text)];
@@ -58,7 +62,9 @@ export function createSourceRedactor({
     const hasValues = !isManifest || hasInlineValues(text);
     return [
       ...(isManifest ? [] : outsideManifest(text)),
-      ...roots.flatMap((root) => findInNode(text, root, "plain", hasValues ? findInValues : find)),
+      ...roots.flatMap((root) =>
+        findInNode({ text, find: hasValues ? findInValues : find, isReference }, root, "plain"),
+      ),
       ...findInComments(text, find),
       ...findSecretData(text),
     ];
@@ -105,23 +111,63 @@ function findInComments(text: string, find: NamedSearch): readonly Range[] {
   });
 }
 
-function findInNode(text: string, node: YamlNode, secrecy: Secrecy, find: NamedSearch): readonly Range[] {
-  const target = resolveAlias(node);
-  if (target.kind === "scalar") {
-    if (node !== target && secrecy === "plain") return [];
-    const { start, end } = findContent(text, target);
-    return find(text.slice(start, end), secrecy).map((range) => shiftRange(range, start));
+interface NodeSearch {
+  /** The text of the document. */
+  readonly text: string;
+  readonly find: NamedSearch;
+  /** Whether the rendering uses a text as the name of an object or of a key. */
+  readonly isReference: (text: string) => boolean;
+}
+
+/** `command` is the program of which a list holds the arguments. */
+function findInNode(
+  search: NodeSearch,
+  node: YamlNode,
+  secrecy: Secrecy,
+  command: readonly string[] = [],
+): readonly Range[] {
+  if (node.kind === "list") {
+    const passwords = findPasswordsInItems(command, listItemTexts(search.text, node));
+    return node.entries.flatMap(({ value }, index) => {
+      const itemSecrecy = judgeItem(secrecy, getText(node.entries[index - 1]?.value));
+      return value.kind === "scalar"
+        ? findInScalar(search, value, itemSecrecy, passwords[index])
+        : findInNode(search, value, itemSecrecy);
+    });
   }
-  if (node.kind === "list")
-    return node.entries.flatMap(({ value }, index) =>
-      findInNode(text, value, judgeItem(secrecy, getText(node.entries[index - 1]?.value)), find),
-    );
-  if (node.kind !== "map") return [];
-  const textsByKey = new Map(node.entries.map(({ key, value }) => [getText(key), getText(value)]));
-  const readText = (key: string): string | undefined => textsByKey.get(key);
-  return node.entries.flatMap(({ key, value }) =>
-    findInNode(text, value, judgeEntry(secrecy, getText(key) ?? "", readText), find),
-  );
+  if (node.kind !== "map") {
+    const target = resolveAlias(node);
+    return target.kind !== "scalar" || (node !== target && secrecy === "plain")
+      ? []
+      : findInScalar(search, target, secrecy);
+  }
+  const nodesByKey = new Map(node.entries.map(({ key, value }) => [getText(key), value]));
+  const readText = (key: string): string | undefined => getText(nodesByKey.get(key));
+  return node.entries.flatMap(({ key, value }) => {
+    const name = getText(key) ?? "";
+    // `existingSecretKey` and `passwordSecret` may hold a credential, or only say where it is.
+    const isReference = /(?:secret|key)$/i.test(name) && search.isReference(getText(value) ?? "");
+    const program =
+      name === "args" ? [findText(node, "image") ?? "", ...listItemTexts(search.text, nodesByKey.get("command"))] : [];
+    return findInNode(search, value, isReference ? "reference" : judgeEntry(secrecy, name, readText), program);
+  });
+}
+
+function findInScalar(
+  { text, find }: NodeSearch,
+  node: ScalarNode,
+  secrecy: Secrecy,
+  passwords: readonly Range[] = [],
+): readonly Range[] {
+  const { start, end } = findContent(text, node);
+  return find(text.slice(start, end), secrecy, passwords).map((range) => shiftRange(range, start));
+}
+
+function listItemTexts(text: string, list: YamlNode | undefined): readonly string[] {
+  return (list?.kind === "list" ? list.entries : []).map(({ value }) => {
+    const { start, end } = value.kind === "scalar" ? findContent(text, value) : { start: 0, end: 0 };
+    return text.slice(start, end);
+  });
 }
 
 /** Limits the text in which each word is looked up. Beyond it, every word counts as a part. */

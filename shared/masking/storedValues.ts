@@ -1,11 +1,11 @@
 /** Hides the values that Helm has stored with a release, where a new rendering would reveal them. */
 import { appendToPointer } from "../fieldpath/jsonPointer.ts";
 import { isList, isMap, listScalars, type Value } from "../fieldpath/value.ts";
-import { encodeBase64 } from "../util/encoding.ts";
+import { getOrCompute } from "../util/collections.ts";
 import { hasSecretKind } from "./maskSecret.ts";
-
-/** Shorter values are not treated as secret, since they match other text by chance. */
-export const minSecretLength = 4;
+import { createTextSearch, type SecretSearch } from "./secretSearch.ts";
+import { minSecretLength } from "./settingValues.ts";
+import { withBase64, withSpellings } from "./spellings.ts";
 
 /**
  * The most characters that are searched for a release's stored values. Once this limit is exceeded, a text counts as
@@ -70,25 +70,24 @@ export function createStoredValueMask(
 function createRevealsSecretPredicate(storedValues: Value, shownTexts: readonly string[]): (text: string) => boolean {
   const publicTexts = new Set(shownTexts);
   const joinedPublicTexts = [...publicTexts].join("\n");
-  // Also search for each value's lines, JSON escape and base64 form, since templates indent, quote and encode values.
-  const encodedForms = listScalarTexts(storedValues).flatMap((text) =>
-    text.length < minSecretLength ? [] : [...text.split("\n"), JSON.stringify(text).slice(1, -1), encodeBase64(text)],
-  );
-  const candidates = [...new Set(encodedForms.map((form) => form.trim()))].filter(
-    (form) => form.length >= minSecretLength && !publicTexts.has(form),
-  );
+  // Templates indent a value, so each of its lines is searched for.
+  const lines = listScalarTexts(storedValues).flatMap((text) => text.split("\n").map((line) => line.trim()));
   let searchedCharacters = 0;
-  const isOverLimit = (text: string): boolean => {
-    searchedCharacters += text.length;
-    return searchedCharacters > maxSearchedCharacters;
-  };
-  return (text) =>
-    !publicTexts.has(text) &&
-    candidates.some(
-      (candidate) =>
-        isOverLimit(text) ||
-        (text.includes(candidate) && (isOverLimit(joinedPublicTexts) || !joinedPublicTexts.includes(candidate))),
-    );
+  const verdicts = new Map<string, boolean>();
+  const isPublic = (part: string): boolean =>
+    getOrCompute(verdicts, part, () => {
+      searchedCharacters += joinedPublicTexts.length;
+      return searchedCharacters <= maxSearchedCharacters && joinedPublicTexts.includes(part);
+    });
+  const candidates = lines.filter((line) => line.length >= minSecretLength && !publicTexts.has(line));
+  const searchPlain = createTextSearch(candidates.flatMap(withBase64), true);
+  const withoutPublic =
+    (search: SecretSearch): SecretSearch =>
+    (text) =>
+      search(text).filter(({ start, end }) => !isPublic(text.slice(start, end)));
+  // A value may be public as it is, or in the spelling that the text has.
+  const search = withoutPublic(withSpellings(withoutPublic(searchPlain)));
+  return (text) => candidates.length > 0 && !publicTexts.has(text) && search(text).length > 0;
 }
 
 function listScalarTexts(value: Value): readonly string[] {

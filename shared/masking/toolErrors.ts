@@ -2,12 +2,10 @@
  * Hides Secret values in the error of a rendering tool. Such errors quote their input, and end up in logs and pull
  * request comments.
  */
-import { encodeBase64 } from "../util/encoding.ts";
+import { minSecretLength } from "./settingValues.ts";
+import { createSpellingSearch } from "./spellings.ts";
 
 const mask = "•••";
-
-/** Shorter texts are not masked, since they occur in any message by chance. */
-const minMaskedLength = 4;
 
 /**
  * A word of a secret that is shorter than this is masked only as a whole word, since it may occur inside other words by
@@ -15,7 +13,7 @@ const minMaskedLength = 4;
  */
 const minEmbeddedWordLength = 8;
 
-/** Matches the words of at least `minMaskedLength` characters. */
+/** Matches the words of at least `minSecretLength` characters. */
 const wordPattern = /[\p{L}\p{N}_+]{4,}/gu;
 const nonWordPattern = /[^\p{L}\p{N}_+]/u;
 
@@ -47,9 +45,8 @@ export function maskSecretsInError(
     message,
   );
   const lines = new Set(secrets.flatMap((secret) => secret.split("\n")));
-  const quotedForms = [...lines]
-    .flatMap(listQuotedForms)
-    .filter((form) => form.length >= minMaskedLength && message.includes(form));
+  const search = createSpellingSearch([...lines].flatMap(listQuotedParts), true);
+  const quotedForms = search(message).map(({ start, end }) => message.slice(start, end));
   return maskSecretWords(
     maskSecretLines(withoutQuotedInputs, quotedForms, publicTexts),
     secrets,
@@ -69,21 +66,10 @@ function maskSecretLines(message: string, quotedForms: readonly string[], public
     .reduce((text, form) => text.replaceAll(form, mask), message);
 }
 
-/**
- * The forms in which a message may quote a line, or the value of a `key=value` line: as it is, with collapsed spaces,
- * escaped by Go, or as a template's `b64enc` prints it.
- */
-function listQuotedForms(line: string): readonly string[] {
-  return [...new Set([line.trim(), line.slice(line.indexOf("=") + 1).trim()])].flatMap((text) => {
-    const escapedText = JSON.stringify(text).slice(1, -1);
-    const htmlEscapedText = escapedText.replace(
-      /[<>&]/g,
-      (character) => `\\u00${character.charCodeAt(0).toString(16)}`,
-    );
-    const forms = [text, escapedText, htmlEscapedText];
-    if (text.length >= minMaskedLength) forms.push(encodeBase64(text));
-    return [...new Set(forms.flatMap((form) => [form, form.replace(/\s+/g, " ")]))];
-  });
+/** A message may quote a line or the value of a `key=value` line, and may collapse its spaces. */
+function listQuotedParts(line: string): readonly string[] {
+  const parts = [line.trim(), line.slice(line.indexOf("=") + 1).trim()];
+  return parts.flatMap((part) => [part, part.replace(/\s+/g, " ")]).filter(({ length }) => length >= minSecretLength);
 }
 
 function maskSecretWords(

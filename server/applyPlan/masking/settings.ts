@@ -1,11 +1,18 @@
 /** Collects the texts that are known to be settings, so that a file's lines may show them among a chart's values. */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { type KnownSettings, listSettingTexts } from "../../../shared/masking/chartValues.ts";
+import {
+  type KnownSettings,
+  listSettingTexts,
+  noSettingTexts,
+  type SettingTexts,
+} from "../../../shared/masking/chartValues.ts";
 import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
 import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
 import { hasSecretKind } from "../../../shared/masking/maskSecret.ts";
+import { listReferences } from "../../../shared/ownership/refusals/references.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import type { RenderedUnit } from "../../desiredState/catalog/public.ts";
 import { listValueSources } from "../../desiredState/deployers/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
@@ -13,7 +20,7 @@ import type { Plan } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 
 /** Lists what a rendering has outside its Secrets, and all values of a chart that has no Secret. */
-export function listRenderedSettings({ rendering, unit }: RenderedUnit): ReadonlySet<string> {
+export function listRenderedSettings({ rendering, unit }: RenderedUnit): SettingTexts {
   const objects = rendering.objects.filter(({ value }) => !hasSecretKind(value));
   // A kept field has the cluster's value, which must not confirm a guess in a values file.
   // A CRD's schema has thousands of texts, and no setting.
@@ -25,15 +32,23 @@ export function listRenderedSettings({ rendering, unit }: RenderedUnit): Readonl
   const values = hasSecret ? [] : (rendering.listValuesWithoutSecret?.() ?? []);
   const hiddenTexts = new Set(collectSecrets(ownObjects).map(({ text }) => text));
   const texts = listSettingTexts([...ownObjects, ...values].map(mask));
-  return new Set([...texts].filter((text) => !hiddenTexts.has(text)));
-}
-
-export function collectSettings({ unit, objects, renderedSettings = new Set() }: Plan): KnownSettings {
   return {
-    texts: new Set([...renderedSettings, ...listSettingTexts(objects.flatMap(listQuotedValues))]),
-    readsConfigMaps: listValueSources(unit.deployer).some(({ kind }) => kind === "ConfigMap"),
+    texts: new Set([...texts].filter((text) => !hiddenTexts.has(text))),
+    references: new Set(ownObjects.flatMap(listReferences).flatMap(({ name, part }) => [name, part?.name ?? name])),
   };
 }
+
+export function collectSettings(plan: Plan): KnownSettings {
+  return {
+    list: () => listPlanSettings(plan),
+    readsConfigMaps: listValueSources(plan.unit.deployer).some(({ kind }) => kind === "ConfigMap"),
+  };
+}
+
+const listPlanSettings = memoize((plan: Plan): SettingTexts => {
+  const { texts, references } = plan.listRenderedSettings?.() ?? noSettingTexts;
+  return { texts: new Set([...texts, ...listSettingTexts(plan.objects.flatMap(listQuotedValues))]), references };
+});
 
 /** A finding quotes its field, also one among the values that a HelmRelease passes on. */
 function listQuotedValues({ findings, secrets }: PlannedObject): readonly Value[] {

@@ -7,6 +7,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
+import type { SettingTexts } from "../../../shared/masking/chartValues.ts";
 import type { Masking } from "../../../shared/masking/hiddenValues.ts";
 import type { SourceRedactor } from "../../../shared/masking/sourceValues.ts";
 import type { DeletionDoubt } from "../../../shared/ownership/model/deletion.ts";
@@ -72,8 +73,8 @@ export interface Plan {
    */
   readonly comparisonNotes?: readonly string[];
   readonly texts: SourceTexts;
-  /** The texts that the rendering has outside its Secrets. Set only if lines of a file may be printed. Not for output. */
-  readonly renderedSettings?: ReadonlySet<string>;
+  /** Lists what the rendering has outside its Secrets, for the lines of a file that are printed. Not for output. */
+  readonly listRenderedSettings?: () => SettingTexts;
   /**
    * The changed inputs of whatever was not rendered, such as a chart that was not fetched. Also the changed SOPS files.
    */

@@ -264,8 +264,7 @@ async function renderAndPlan(
     renderedUnit,
     inputs.filter(({ path }) => !unchangedPaths.has(path)),
   );
-  const printsLines = listFindings([unitPlan]).length > 0 || unitPlan.rewrites?.length || unitPlan.recipe;
-  const plan = printsLines ? { ...unitPlan, renderedSettings: listRenderedSettings(renderedUnit) } : unitPlan;
+  const plan = { ...unitPlan, listRenderedSettings: () => listRenderedSettings(renderedUnit) };
   const unitWithSelectedObjects = {
     ...renderedUnit,
     rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter(isSelectedObject) },

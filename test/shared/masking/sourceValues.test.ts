@@ -9,7 +9,10 @@ import { maskText } from "../../../shared/masking/tokens.ts";
 const secrets = [{ text: maskText("swordfish", hashWithProcessKey), isSuspected: false }];
 /** Its other objects have these texts. */
 const settings = {
-  texts: new Set(["eu-north-1", "3", "1.20", "web", "info", "90%", "swordfish"]),
+  list: () => ({
+    texts: new Set(["eu-north-1", "3", "1.20", "web", "info", "90%", "swordfish", "db-login", "token"]),
+    references: new Set(["db-login", "token", "swordfish"]),
+  }),
   readsConfigMaps: true,
 };
 const { written } = decideMasking({ written: secrets, live: [] }, hashWithProcessKey, { settings });
@@ -35,6 +38,10 @@ test.each([
   "conn: «abc»\npin: «7»\nreplicas: 3\nenabled: false\n# conn: «old»\n",
   "web: {conn: «abc», replicas: 3, list: [«abc», info]}\n",
   "conn: «abc»\nreplicas: {{ .Values.count }}\n",
+  "port: 5432\nratio: 0.25\nssl: on\nmode: disabled\nsize: 8Gi\nbytes: 1048576\ncode: «73914526»\n",
+  "existingSecretKey: token\npasswordSecret: db-login\npassword: «token»\napiKey: «web»\njwtSecret: «swordfish»\n",
+  "apiVersion: v1\nspec:\n  command: [mysql]\n  args:\n  - -p«it's open»\n  - shop\n",
+  "apiVersion: v1\nspec:\n  args: ['-u', 'ann:«open»', 'https://example.com']\n",
   "PIN=«123»\nLEVEL=info\n",
   `${release}  interval: 5m\n  values:\n    conn: «abc»\n    replicas: 3\n`,
   `${release}  x: &shared {conn: «abc»}\n  values: *shared\n`,

@@ -7,6 +7,8 @@ test.each([
   ["of short words", "a  cat is in", "a cat is in"],
   ["escaped by Go", 'p"s\\w<9', 'p\\"s\\\\w<9'],
   ["escaped as JSON", "p&s<w>9", "p\\u0026s\\u003cw\\u003e9"],
+  ["escaped for a URL", "p&s w/9", "p%26s+w%2F9"],
+  ["escaped for HTML", "p&s<w'9", "p&amp;s&lt;w&#39;9"],
   ["in an env file", "A=b\nPW=p@s$w0!d\n", "p@s$w0!d"],
 ])("a secret %s is masked whole", (_, secret, quotedText) => {
   expect(maskSecretsInError(`bad value (${quotedText}) here`, [secret], [])).toBe("bad value (•••) here");

@@ -7,7 +7,8 @@ import { listReferencedNames } from "../../../../shared/masking/chartSecrets.ts"
 import { findLikelySecrets, mapTexts } from "../../../../shared/masking/likelySecrets.ts";
 import { hasSecretKind } from "../../../../shared/masking/maskSecret.ts";
 import { replaceRanges } from "../../../../shared/masking/ranges.ts";
-import { listNestedMapKeys, minSecretLength } from "../../../../shared/masking/storedValues.ts";
+import { minSecretLength } from "../../../../shared/masking/settingValues.ts";
+import { listNestedMapKeys } from "../../../../shared/masking/storedValues.ts";
 
 /** Replaces each text, or part of one, that may be a credential. White space around it stays. */
 export type CredentialReplacer = (values: Value, replace: (credential: string) => string) => Value;

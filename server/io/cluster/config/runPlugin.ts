@@ -9,7 +9,7 @@ import { stripVTControlCharacters } from "node:util";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentValues } from "../../../../shared/manifest/kubectlValues.ts";
-import { hideCredentials, redactCredentials } from "../../../../shared/masking/pluginOutput.ts";
+import { hideCredentials, isCredentialName, redactCredentials } from "../../../../shared/masking/pluginOutput.ts";
 import { findProgram } from "../../files/programs/findProgram.ts";
 import { type ProgramResult, runProgram } from "../../files/programs/runProgram.ts";
 import type { ValueOrErrorMessage } from "../model.ts";
@@ -80,7 +80,7 @@ export async function runPlugin(
   };
   if (cluster !== undefined) execCredential.spec.set("cluster", cluster);
   const execInfoEnv = { KUBERNETES_EXEC_INFO: printJson(new Map<string, Value>(Object.entries(execCredential))) };
-  const secrets = spec.env.flatMap(([name, value]) => (/token|secret|password|key$/i.test(name) ? value : []));
+  const secrets = spec.env.flatMap(([name, value]) => (isCredentialName(name) ? value : []));
   const messages = createPluginMessageFilter(onText, secrets, isInteractive);
   // The editor sets this variable for our own process. It would turn a plugin or browser built on Electron into Node.js.
   const { ELECTRON_RUN_AS_NODE: _editorsOwn, ...inheritedEnv } = env;

@@ -127,6 +127,7 @@ test.each([
   "Then enter the code: ABCD-EFGH\n",
   "https://login.example.com/device?user_code=ABCD-EFGH\n",
   `Open https://id.example.com/auth?response_type=code&code_challenge=${"x".repeat(43)}&state=${"y".repeat(50)}\n`,
+  "authentication: pending, token_type: none\n",
   "Enter MFA code for arn:aws:iam::123456789012:mfa/dev: ",
 ])("what the person needs is passed on whole: %s", (text) => {
   expect(filter([text])).toBe(text);
@@ -139,6 +140,12 @@ test.each([
     ["https://me:canary@id.example.com/?access_token=canary&a=b"],
     "https://[hidden]@id.example.com/?access_token=[hidden]&a=b",
   ],
+  [["DB_PASS=canary error: passphrase: canary"], "DB_PASS=[hidden] error: passphrase: [hidden]"],
+  [
+    ["https://id.example.com/?creds=canary&client_assertion=canary"],
+    "https://id.example.com/?creds=[hidden]&client_assertion=[hidden]",
+  ],
+  [["got from%2Dthe%2Denvironment"], "got [hidden]"],
   [["eyJhbGciOiJub25lIn0.canary.x"], "[hidden]"],
   [["-----BEGIN EC PRIVATE KEY-----\ncanary\n-----END EC PRIVATE KEY-----\nok"], "[hidden]\n[hidden]\n[hidden]\nok"],
   [["\u001b]0;title\u0007\u001b[1mbold\u001b[0m\rnext\u0008"], "bold\nnext\ufffd"],
