@@ -49,8 +49,9 @@ export function draftDiff(versions: ValueVersions): DiffDraft {
 }
 
 function canCompareParts({ before, after }: ValueVersions): boolean {
-  if (isTooLargeToSplit(before) || isTooLargeToSplit(after)) return false;
+  // A text has no limit here: its tokens may multiply its length, and the comparison of lines bounds its own work.
   if (typeof before === "string" && typeof after === "string") return [before, after].some(isMultiLineText);
+  if (isTooLargeToSplit(before) || isTooLargeToSplit(after)) return false;
   return (isMap(before) && isMap(after)) || (isList(before) && isList(after));
 }
 
