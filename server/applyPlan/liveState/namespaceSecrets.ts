@@ -40,39 +40,44 @@ export async function readNamespaceSecrets(
   target: ClusterTarget,
   objects: readonly Value[],
 ): Promise<SecretsResult> {
-  async function readSecrets(namespace: string, users: readonly Value[]): Promise<Secrets | undefined> {
+  async function readSecrets(namespace: string, users: readonly Value[]): Promise<SecretsResult> {
     const resource = { ...secretType, plural: "secrets", usualNamespace: namespace, labelSelector };
     const list = await cluster.listObjects(
       target,
-      { ...resource, isWhole: true },
+      { ...resource, isWhole: true, shrink: (secret) => maskSecret(secret, hashWithProcessKey) },
       namespace,
       createDeadline(timeoutMs),
     );
-    if ("objects" in list) return collectSecretData(list.objects);
-    return list.isDenied ? readReferencedSecrets(namespace, users) : undefined;
+    if ("objects" in list) return { secrets: list.objects.flatMap((secret) => collectSecrets(secret)) };
+    return list.isDenied ? readReferencedSecrets(namespace, users) : list;
   }
 
   /** A role may allow `get` without `list`. */
-  async function readReferencedSecrets(namespace: string, users: readonly Value[]): Promise<Secrets | undefined> {
+  async function readReferencedSecrets(namespace: string, users: readonly Value[]): Promise<SecretsResult> {
     const names = new Set(users.flatMap(listReferences).flatMap(({ kind, name }) => (kind === "Secret" ? name : [])));
     const answers = await Promise.all(
       [...names].map((name) => cluster.get(target, { ...secretType, namespace, name }, createDeadline(timeoutMs))),
     );
-    if (answers.some(({ state }) => !["live", "absent", "denied"].includes(state))) return undefined;
-    return answers.flatMap((answer) => {
+    if (answers.some(({ state }) => !["live", "absent", "denied"].includes(state)))
+      return { problem: "a request for one of them failed" };
+    const secrets = answers.flatMap((answer) => {
       if (answer.state !== "live") return [];
       return answer.isMasked ? collectSecrets(answer.object) : collectSecretData([answer.object]);
     });
+    return { secrets };
   }
 
   // A Secret that is shown is masked as a whole, so it needs no other.
   const shownObjects = objects.filter((object) => !hasSecretKind(object));
   const found: Secrets[] = [];
   for (const [namespace, users] of groupBy(shownObjects, getNamespace)) {
-    const secrets = namespace === undefined ? [] : await readSecrets(namespace, users);
-    if (secrets === undefined)
-      return { problem: `the Secrets of namespace ${namespace} could not be read, so their values cannot be hidden` };
-    found.push(secrets);
+    if (namespace === undefined) continue;
+    const result = await readSecrets(namespace, users);
+    if ("problem" in result)
+      return {
+        problem: `the Secrets of namespace ${namespace} could not be read, so their values cannot be hidden: ${result.problem}`,
+      };
+    found.push(result.secrets);
   }
   return { secrets: found.flat() };
 }

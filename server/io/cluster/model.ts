@@ -55,6 +55,11 @@ export function describeSecretFailure(failure: UnsuccessfulAnswer): string {
   return ("redactedMessage" in failure ? failure.redactedMessage : undefined) ?? failure.message;
 }
 
+/** Whether the server began a successful response that could not be read to its end. */
+export function mayBeTooLarge(answer: ApiAnswer): boolean {
+  return answer.state === "unreachable" && answer.retryAfterMs === undefined && (answer.status ?? 200) === 200;
+}
+
 /** The result of an aborted request. */
 export const abortedFailure: RequestFailure = { state: "unreachable", message: "No longer asked for" };
 

@@ -252,6 +252,8 @@ export interface ListableCustomResource {
   readonly labelSelector?: string;
   /** Asks for one page of this size. The list may then be partial. */
   readonly maxItems?: number;
+  /** Replaces each object as it arrives by a small one, so that the list may be long. */
+  readonly shrink?: (object: Value) => Value;
 }
 
 /** A resource's objects, or why they could not be read. Only a list with `maxItems` can be partial. */

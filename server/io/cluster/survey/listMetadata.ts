@@ -19,7 +19,7 @@ import {
 import { isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import type { ListGate } from "../listGate.ts";
-import { type ApiAnswer, describeSecretFailure, type UnsuccessfulAnswer } from "../model.ts";
+import { type ApiAnswer, describeSecretFailure, mayBeTooLarge, type UnsuccessfulAnswer } from "../model.ts";
 import type { MetadataListFailure, MetadataPageHandler, MetadataQuery } from "../ports.ts";
 import { metadataOnlyAccept } from "../releases/releaseObjects.ts";
 
@@ -93,11 +93,6 @@ async function requestPage(connection: Connection, path: string, signal: AbortSi
   // A timer may fire a moment before the backoff's own clock has run out.
   await sleep(backoffMs + 10);
   return connection.send(request, signal);
-}
-
-/** Whether the server began a successful response that could not be read to its end. */
-function mayBeTooLarge(answer: ApiAnswer): boolean {
-  return answer.state === "unreachable" && answer.retryAfterMs === undefined && (answer.status ?? 200) === 200;
 }
 
 /**
