@@ -112,7 +112,11 @@ export function readFixture(source: string): Fixture {
       levels,
       scalerName: sections.get("scaler")?.text.trim(),
       reinstall: findReinstall(
-        { answer: (_, key) => (key.kind === object.kind ? live : { state: "pending" }) },
+        {
+          live: { answer: (_, key) => (key.kind === object.kind ? live : { state: "pending" }) },
+          releases: { findLast: () => undefined, findProblem: () => undefined },
+          options: { readsReleasesOfObjects: true },
+        },
         { target: { kubeconfig: undefined, context: undefined, namespace: undefined }, dataKinds: undefined },
         readObjectKey(object.value),
         object.value,

@@ -27,7 +27,9 @@ export interface IncludedChart extends SourceLocation {
 }
 
 /** The version or chart line of a fetched chart, or the name in the Chart.yaml of a local one. */
-export function locateChartLine({ chart, remote }: Release, files: Rendering["files"]): SourceLocation | undefined {
+export function locateChartLine(release: Release, files: Rendering["files"]): SourceLocation | undefined {
+  const { chart, remote, entry, upgradeFlags } = release;
+  if (upgradeFlags?.uninstalls) return entry;
   if (remote !== undefined) {
     const { file, range, text } = remote.declaredAt;
     return { file, range: mapRangeThroughEdit(range, text, files.get(file) ?? text) };

@@ -5,7 +5,11 @@
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { dependsOnOwnedClaims, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import {
+  dependsOnOwnedClaims,
+  judgeDeletion,
+  mayHoldData,
+} from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { DataImpact, DeletedClaim } from "../../../shared/ownership/model/data.ts";
 import { mayBeDeleted } from "../../../shared/ownership/model/deletion.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
@@ -24,6 +28,7 @@ import { getGapCauseOfList } from "../liveState/liveAnswers.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { FileConfig } from "../openFiles/openFile.ts";
 import type { RemovedObject } from "./removalFindings.ts";
+import { fetchUninstalledReleases, listManagedObjects } from "./uninstalledReleases.ts";
 
 export interface DataScope extends Pick<FileConfig, "target" | "dataKinds"> {
   /**
@@ -41,6 +46,11 @@ interface JudgedRemovals {
 }
 
 const claimKind = "PersistentVolumeClaim";
+
+/** Whether the project config leaves PVCs among the kinds that hold data. */
+export function mayHoldClaims(scope: Pick<DataScope, "dataKinds">): boolean {
+  return mayHoldData({ apiVersion: "v1", kind: claimKind, namespace: undefined, name: "" }, scope);
+}
 
 /** Sets each removal's `dataImpact`, which says whether the deletion loses data. */
 export function judgeRemovals(
@@ -64,6 +74,8 @@ export function judgeRemovals(
   function judge(removal: RemovedObject): RemovedObject {
     if (!mayBeDeleted(removal)) return removal;
     const { key, live, successor } = removal;
+    if (listManagedObjects(sources, target, removal).isUnreadable && mayHoldClaims(scope))
+      return { ...removal, dataImpact: { kind: "atRisk", reason: "its Helm release could not be read" } };
     const liveClaims = listDeletedClaims(sources, target, removal);
     // Ignore a retained volume if the object is being renamed: the new object does not get that volume, and starts
     // empty.
@@ -132,13 +144,18 @@ function restsOnMissingEvidence(impact: DataImpact): boolean {
   return impact.kind === "none" && !impact.isCertain;
 }
 
-/** Lists the claims of the namespaces in which a deleted custom resource may own some, or have deployed some. */
+/**
+ * Reads the releases that deleted objects uninstall. Then lists the claims of the namespaces in which a deleted custom
+ * resource may own some, or have deployed some.
+ */
 export async function fetchOwnedClaims(
-  { resourcePolicies }: SessionSources,
+  sources: SessionSources,
   target: ClusterTarget,
   removals: readonly RemovedObject[],
   maxAgeMs: number,
 ): Promise<void> {
+  const { resourcePolicies } = sources;
+  await fetchUninstalledReleases(sources, target, removals.filter(mayBeDeleted));
   const listNamespaces = ({ key, live }: RemovedObject): readonly (string | undefined)[] => [
     dependsOnOwnedClaims(live) ? (key.namespace ?? "") : undefined,
     findCascadingDeletion(live)?.claimNamespace,

@@ -18,6 +18,7 @@ import type { SessionSources } from "../liveState/sources.ts";
 import { followCascade, type InventoryEntry, type OwnerInventory } from "./cascade.ts";
 import { listTrackedClaims } from "./dataEvidence.ts";
 import type { RemovedObject } from "./removalFindings.ts";
+import { listManagedObjects } from "./uninstalledReleases.ts";
 import { describeUnreadRemovals, doubtUnreadRemoval, type UnreadRemoval } from "./unreadRemovals.ts";
 
 export interface CascadedRemovals {
@@ -72,7 +73,9 @@ export function findCascadedRemovals(
     const live = getUpToDateLiveObject(answer);
     if (live !== undefined && "source" in answer) {
       const isTerminating = stringAt(live, "metadata", "deletionTimestamp") !== undefined;
-      return isTerminating ? undefined : { ...entry, live, source: answer.source };
+      // A release's manifest does not say which of its objects have no namespace.
+      const namespace = stringAt(live, "metadata", "namespace") && key.namespace;
+      return isTerminating ? undefined : { ...entry, key: { ...key, namespace }, live, source: answer.source };
     }
     incompleteOwners.add(formatObjectKey(owner));
     if (answer.state === "pending") return undefined;
@@ -85,14 +88,15 @@ export function findCascadedRemovals(
   ): readonly OwnerInventory<LiveEntry>[] {
     const cascade = findCascadingDeletion(owner.live);
     if (cascade === undefined) return [];
-    if (cascade.managedObjectKeys === undefined) {
+    const { keys } = listManagedObjects(sources, target, owner);
+    if (keys === undefined) {
       incompleteOwners.add(formatObjectKey(owner.key));
       if (isGenerator(owner.live))
         unlistedGenerators.push({ name: owner.key.name, managedCount: cascade.managedCount ?? 0 });
     }
-    const claims = listTrackedClaims(sources, target, owner);
-    if (claims.gap !== undefined) claimGaps.push(claims.gap);
-    const entries = (cascade.managedObjectKeys ?? claims.keys)
+    const members = keys === undefined ? listTrackedClaims(sources, target, owner) : { keys, gap: undefined };
+    if (members.gap !== undefined) claimGaps.push(members.gap);
+    const entries = members.keys
       .filter((key) => !hasRow(key) && (cascade.ignoresTracking || !adoptedKeys.has(key)))
       .flatMap((key) => readEntry(key, owner) ?? []);
     return [{ owner: owner.key, cascade, entries }];

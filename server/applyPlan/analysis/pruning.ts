@@ -25,7 +25,7 @@ import { belongsToRelease, type Inventory } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
-import { type DataScope, fetchOwnedClaims, judgeRemovals, listDeletingVolumes } from "./dataEvidence.ts";
+import { type DataScope, fetchOwnedClaims, judgeRemovals, listDeletingVolumes, mayHoldClaims } from "./dataEvidence.ts";
 import { type Departures, decideOutcomes, listDepartures, needsRead } from "./deletionTable.ts";
 import { type CascadedRemovals, findCascadedRemovals } from "./liveInventories.ts";
 import type { PlacementResolver } from "./placements.ts";
@@ -74,6 +74,8 @@ export interface Removals {
   readonly cascadeKeysToRead: readonly ObjectKey[];
   /** Why the list of removals may be incomplete. */
   readonly gaps: readonly NotCheckedReason[];
+  /** The unit's own release, if that is uninstalled and was not read. The objects that were found may not be all. */
+  readonly unreadRelease?: Pick<RemovedObject, "file" | "range"> & { readonly name: string };
 }
 
 /**
@@ -128,6 +130,10 @@ export function createPruneAnalyzer(
     const { id, target, deployer, controller, release } = subject;
     const renderedKeys = graph.derived(() => unitSummaries.get(id)?.objects, isSameJson);
     const inventory = graph.derived<Inventory>(() => {
+      const isUninstalled =
+        subject.unit?.source.kind === "chart" && subject.unit.source.release.upgradeFlags?.uninstalls;
+      if (release && isUninstalled && sources.releases.findProblem(target, release)?.cause === "absent")
+        return { appliedObjectKeys: [] };
       if (release !== undefined) return inventories.getForRelease(target, release, renderedKeys.get() ?? []);
       return controller === undefined
         ? { appliedObjectKeys: [] }
@@ -169,7 +175,11 @@ export function createPruneAnalyzer(
     const possible = followCascade(removals.filter((row) => !isDecided(row)));
     const objects = [...cascade.objects, ...possible.objects];
     const keysToRead = [...cascade.keysToRead, ...possible.keysToRead];
-    return mergeCascadedRemovals(sources, scope, removals, { ...cascade, objects, keysToRead }, gaps);
+    const merged = mergeCascadedRemovals(sources, scope, removals, { ...cascade, objects, keysToRead }, gaps);
+    // Without any object of the release, it is taken to be gone, or its entry would fail every later run.
+    const isUnread = config.upgradeFlags?.uninstalls && !inventory.ignoresTracking && rows.length > 0;
+    if (!isUnread || !mayHoldClaims(scope) || release === undefined || summary === undefined) return merged;
+    return { ...merged, unreadRelease: { ...summary.defaultLocation, name: release.name } };
   }
 
   function getInventoryComparison(

@@ -16,9 +16,11 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
+import { mayHoldClaims } from "./dataEvidence.ts";
+import { fetchUninstalledReleases, listManagedObjects, type ReleaseSources } from "./uninstalledReleases.ts";
 
 export function findReinstall(
-  live: Pick<LiveObjectStore, "answer">,
+  sources: ReleaseSources & { readonly live: Pick<LiveObjectStore, "answer"> },
   { target, dataKinds }: Pick<OpenFile, "target" | "dataKinds">,
   key: ObjectKey,
   manifest: Value,
@@ -26,12 +28,16 @@ export function findReinstall(
   if (!reinstallingKinds.includes(key.kind)) return undefined;
   const controller = toControllerObject(manifest);
   const decide = findDeployer({ controller })?.decide;
-  const liveController = decide && getUpToDateLiveObject(live.answer(target, key));
+  const { live } = sources;
+  const ownAnswer = decide && live.answer(target, key);
+  const liveController = ownAnswer && getUpToDateLiveObject(ownAnswer);
   const decision = liveController && decide?.({ controller, liveController });
   if (!liveController || !decision || decision.uninstall === undefined || decision.action !== "reinstall")
     return undefined;
   const cascade = findCascadingDeletion(liveController);
-  const deletedObjects = (cascade?.managedObjectKeys ?? [])
+  const owner = { live: liveController, source: "source" in ownAnswer ? ownAnswer.source : undefined };
+  const { keys = [], isUnreadable } = listManagedObjects(sources, target, owner);
+  const deletedObjects = keys
     .filter((memberKey) => mayHoldData(memberKey, { dataKinds }))
     .flatMap((memberKey) => {
       const answer = live.answer(target, memberKey);
@@ -40,15 +46,21 @@ export function findReinstall(
       if (object !== undefined && cascade?.deletesObject(object) === false) return [];
       return { key: memberKey, live: object };
     });
-  return { ...decision.uninstall, deletedObjects };
+  return { ...decision.uninstall, deletedObjects, isUnreadable: isUnreadable && mayHoldClaims({ dataKinds }) };
 }
 
-/** Lists the objects that must be read to say whether the file's reinstalls lose data. */
-export function listObjectsAtRisk({ live, documentCache }: SessionSources, file: OpenFile): readonly ObjectKey[] {
+/** Reads the releases that the file's reinstalls uninstall, and lists the objects that decide whether data is lost. */
+export async function findObjectsAtRisk(sources: SessionSources, file: OpenFile): Promise<readonly ObjectKey[]> {
   if (!reinstallingKinds.some((kind) => file.text.includes(kind))) return [];
-  return documentCache
+  const manifests = sources.documentCache
     .findManifests(file, ({ kind }) => reinstallingKinds.includes(kind))
-    .flatMap(
-      ({ key, value }) => findReinstall(live, file, key, value)?.deletedObjects.map((object) => object.key) ?? [],
-    );
+    .filter(({ key, value }) => findReinstall(sources, file, key, value) !== undefined);
+  const owners = manifests.flatMap(({ key }) => {
+    const answer = sources.live.answer(file.target, key);
+    return "live" in answer ? { live: answer.live.object, source: answer.source } : [];
+  });
+  await fetchUninstalledReleases(sources, file.target, owners);
+  return manifests.flatMap(
+    ({ key, value }) => findReinstall(sources, file, key, value)?.deletedObjects.map((object) => object.key) ?? [],
+  );
 }

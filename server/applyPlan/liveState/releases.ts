@@ -228,11 +228,16 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       const isUpgraded = (): boolean =>
         lastWrites.some(({ member, time }) => findLastWriteTime(findLiveObject(member)) > time);
       const current = graph.derived(() => (isUpgraded() ? undefined : parsedRelease));
+      // No file has the objects of a release that is uninstalled, and it must stay loaded while those are read.
+      const listed = parsedRelease.objectKeys.map((key) => ({
+        target,
+        key: { ...key, namespace: key.namespace ?? namespace },
+      }));
       loadedReleases.set([
         ...loadedReleases
           .get()
           .filter((loadedRelease) => !isSameReleaseInCluster(loadedRelease, target, releaseIdentity)),
-        { ...releaseIdentity, releaseObjectKeys: members, lastRelease: current },
+        { ...releaseIdentity, releaseObjectKeys: [...members, ...listed], lastRelease: current },
       ]);
       return undefined;
     },

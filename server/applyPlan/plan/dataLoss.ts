@@ -22,6 +22,8 @@ export function losesData(finding: Pick<PlanFinding, "verdict" | "severity">): b
  */
 export interface DataLoss {
   readonly subject: string;
+  /** All that `subject` stands for, for an output with room. */
+  readonly names: readonly string[];
   readonly isCertain: boolean;
 }
 
@@ -41,6 +43,7 @@ export function findDataLoss(
     .map(({ unit }) => `the data of ${unit.name}`);
   const [first = "data", ...others] = [...names, ...new Set(unitNames)];
   return {
+    names: [first, ...others],
     subject: others.length === 0 ? first : `${first} and ${others.length} more`,
     isCertain: [...losses].some(isCertainLoss),
   };
@@ -108,6 +111,6 @@ export function findRestatedLosses(plans: readonly Plan[]): ReadonlySet<PlanFind
 }
 
 /** Such as "Data loss: PVC wiki/data". */
-export function describeDataLoss({ subject, isCertain }: DataLoss): string {
+export function describeDataLoss({ subject, isCertain }: Omit<DataLoss, "names">): string {
   return `${isCertain ? "Data loss" : "Possible data loss"}: ${subject}`;
 }

@@ -1,13 +1,16 @@
 import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
-import { mayHoldData } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { createPossibleLoss } from "../../../shared/ownership/model/deletion.ts";
 import { decodeLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { compareByDataLoss, deletionLosesData } from "../../checks/rules/public.ts";
 import type { NotCheckedReason, SourceLocation } from "../../desiredState/deployers/public.ts";
+import { mayHoldClaims } from "../analysis/dataEvidence.ts";
+import { createDeletionFinding } from "../analysis/deletionFinding.ts";
 import type { Removals } from "../analysis/pruning.ts";
 import { createRemovalFinding, type RemovedObject } from "../analysis/removalFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
+import type { UnitFinding } from "../types/findings.ts";
 import type { Gap } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import type { PlanOptions } from "../types/planOptions.ts";
@@ -43,12 +46,25 @@ export function planDeletions(
     isFailedRead(cause) && !outcomes.some((outcome) => outcome?.notChecked?.cause === cause);
   const location = appliedFile.unit?.declaredAt ?? { file: getPlanFileName(appliedFile), range: { start: 0, end: 0 } };
   const hidesClaims = ({ cause, kinds }: NotCheckedReason): boolean =>
-    cause === "unlisted-kinds" && kinds?.includes(claim.kind) === true && mayHoldData(claim, appliedFile);
+    cause === "unlisted-kinds" && kinds?.includes(claim.kind) === true && mayHoldClaims(appliedFile);
   const gaps = removals.gaps.filter((gap) => !isNothingChecked || isNewFailure(gap) || hidesClaims(gap));
   return {
     ...rows,
+    findings: reportUnreadRelease(removals, appliedFile),
     gaps: gaps.map((gap) => ({ ...toDeletionGap(gap, location), ...(hidesClaims(gap) && { hidesClaims: true }) })),
   };
+}
+
+function reportUnreadRelease({ unreadRelease }: Removals, { levels, ignores }: OpenFile): readonly UnitFinding[] {
+  if (unreadRelease === undefined) return [];
+  const { name, file, range = { start: 0, end: 0 } } = unreadRelease;
+  const row = createPossibleLoss(claim, {
+    subject: `the data of release ${name}`,
+    cause: "it is uninstalled, and could not be read",
+    advice: `To see all that goes, run helm get manifest ${name}`,
+  });
+  const finding = createDeletionFinding(row, { range, path: [] }, { levels, ignores });
+  return finding === undefined ? [] : [{ ...finding, file, related: [] }];
 }
 
 export function toDeletionGap(gap: NotCheckedReason, location: SourceLocation): Gap {

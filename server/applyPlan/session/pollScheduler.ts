@@ -10,7 +10,7 @@ import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { listCrdsOfVersionedObjects } from "../analysis/liveCrds.ts";
 import { readUntilNoNewObjects } from "../analysis/liveInventories.ts";
 import { listOtherUnitReads } from "../analysis/otherUnits.ts";
-import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
+import { findObjectsAtRisk } from "../analysis/reinstalls.ts";
 import { listSecondOwnerReads } from "../analysis/secondOwners.ts";
 import { listClassesOfGrowingClaims } from "../analysis/storageClasses.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
@@ -160,11 +160,12 @@ export function createPollScheduler(
       );
       // The plan also depends on related objects, such as a StorageClass. These can be determined only after the reads
       // above have finished.
+      const objectsAtRisk = await findObjectsAtRisk(sources, file);
       const otherUnits = listOtherUnitReads(sources, file, listObjectsOfFile(analysis, file));
       const readKeys = listComparedObjects(file, file.parts).map(({ key }) => key);
       file.relatedObjectKeys = [
         ...listReleaseReads(sources, builds, file),
-        ...listObjectsAtRisk(sources, file),
+        ...objectsAtRisk,
         ...listClassesOfGrowingClaims(sources, file),
         ...listCrdsOfVersionedObjects(sources, file, readKeys),
         ...listSecondOwnerReads(sources, file),

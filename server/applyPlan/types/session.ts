@@ -92,7 +92,7 @@ export interface SessionOptions {
   readonly confirmDataKinds?: ConfirmDataKinds;
   /** Allows objects in namespaces other than `--namespace`, as Helm does. */
   readonly allowsAnyNamespace?: boolean;
-  /** Lets a question about a live object read the manifest of its Helm release. */
+  /** Lets the session read the Helm release of a live object that is asked about, or whose deletion uninstalls it. */
   readonly readsReleasesOfObjects?: boolean;
   /** The manifest of the last Helm release revision, as `helm get manifest` prints it. */
   readonly released?: string;

@@ -3,6 +3,7 @@
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { printFlowStyleYaml } from "../../../shared/manifest/printYaml.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import {
   type DataLoss,
   describeAcceptedLosses,
@@ -13,13 +14,16 @@ import {
 import type { AcceptingEntry, PlanFinding } from "../../applyPlan/types/public.ts";
 import type { PlanRun } from "../model.ts";
 
+const maxNamedLosses = 5;
+
 /** The line that names what is lost, such as "Data loss: PVC shop/uploads.". Empty if nothing is, or all is accepted. */
 export function describeLossOfRun(
   run: PlanRun,
   loss: DataLoss | undefined = getRunVerdict(run).loss,
 ): readonly string[] {
   const acceptance = run.lossPassedBy === undefined ? "" : ` (accepted by --fail-on ${run.lossPassedBy})`;
-  return loss === undefined ? [] : [`${describeDataLoss(loss)}${acceptance}.`];
+  if (loss === undefined) return [];
+  return [`${describeDataLoss({ ...loss, subject: formatList(loss.names, maxNamedLosses) })}${acceptance}.`];
 }
 
 /** The last lines of a report, such as "Accepted loss: PVC shop/scratch (.field-ownership.yaml:7).". */

@@ -86,6 +86,7 @@ export function createSourceRenderers(
       namespace: targetNamespace ?? request.namespace ?? files.getRules(entryFile)?.namespace ?? "default",
       ...(deployer && { deployer }),
     };
+    if (release.upgradeFlags?.uninstalls) return { release, rendering: { objects: [], files: new Map() } };
     const top = rootFolder ?? findRepositoryRoot(path.dirname(entryFile));
     const options = { ...buildRenderOptions(unit, context), top };
     const postRenderer = await findReleasePostRenderer(unit, request, options);

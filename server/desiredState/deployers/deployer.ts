@@ -304,6 +304,8 @@ export interface CascadingDeletion {
   readonly managedCount?: number;
   /** Set if the objects are deleted even when another apply unit has taken them over. */
   readonly ignoresTracking?: true;
+  /** Without `managedObjectKeys`: the Helm release that is uninstalled, whose manifest lists them. */
+  readonly release?: UninstalledRelease | undefined;
   /** Without `managedObjectKeys`: the namespace of this cluster in which its PVCs can be found by their labels. */
   readonly claimNamespace?: string | undefined;
   /**
@@ -311,6 +313,15 @@ export interface CascadingDeletion {
    * the deployer.
    */
   deletesObject(liveObject: Value, isAsSent?: boolean): boolean | undefined;
+}
+
+export interface UninstalledRelease {
+  readonly name: string;
+  readonly namespace: string;
+  readonly storageNamespace: string;
+  /** Whether its owner's status shows that it was installed. */
+  readonly isInstalled: boolean;
+  readonly isRemote: boolean;
 }
 
 export type ControllerObject = Pick<

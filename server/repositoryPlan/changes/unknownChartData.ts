@@ -10,13 +10,20 @@ import { createDeletionFinding } from "../../applyPlan/analysis/public.ts";
 import { getStoredKey, isForOtherCluster, losesData } from "../../applyPlan/plan/public.ts";
 import type { ObjectFinding, PlanFinding, PlannedObject, PredictedUnit } from "../../applyPlan/types/public.ts";
 import { reinstallsRelease } from "../../checks/rules/public.ts";
+import type { ApplyUnit } from "../../desiredState/deployers/public.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { followBaseCascade, isDeletedWith } from "./baseInventories.ts";
 import type { BaseRows } from "./baseRows.ts";
 import type { Sides } from "./changedInputs.ts";
 import { readUnitContent } from "./deployedObjects.ts";
 import { isInventoryInUse } from "./unitUse.ts";
-import { findDroppedStorage, isBlindReinstall, toUninstallRow, unknownClaim } from "./unknownCharts.ts";
+import {
+  findDroppedStorage,
+  isBlindReinstall,
+  reportLossOfClaims,
+  toUninstallRow,
+  unknownClaim,
+} from "./unknownCharts.ts";
 
 export function createUnknownChartReporter(
   sides: Sides,
@@ -39,9 +46,12 @@ export function createUnknownChartReporter(
     if (units.length === 0) return [];
     const cause = isDeleted ? `they go with ${formatObjectKey(key)}` : "it is uninstalled first";
     const { owners } = await followBaseCascade(base, units, judge);
-    return owners
-      .flatMap(({ inventory }) => inventory?.unknownReleases ?? [])
-      .map((release) => toUninstallRow(release, cause));
+    // With a cluster, Helm's release has shown whether there is data.
+    const isBlind = isSimulated && timing?.when !== "maybe";
+    const isUnread = ({ declaredAt }: ApplyUnit) => isBlind && isDataLoss(judge(unknownClaim, [declaredAt.file]));
+    return owners.flatMap(({ unit, inventory }) =>
+      (inventory?.unknownReleases ?? []).map((release) => toUninstallRow(release, cause, isUnread(unit))),
+    );
   }
 
   /** A release's data has no entry of its own, so its finding is on the entry that uninstalls it, and shares its timing. */
@@ -77,7 +87,12 @@ export function createUnknownChartReporter(
     const former = isCompared ? changes.findFormerUnit(unit) : undefined;
     if (former === undefined || !isDataLoss(judge(unknownClaim, [unit.declaredAt.file]))) return run;
     const [before, after] = await Promise.all([readUnitContent(base, former), readUnitContent(head, unit)]);
-    const findings = await findDroppedStorage(sides, run, before, after);
+    const findings = after.release?.upgradeFlags?.uninstalls
+      ? (isSimulated ? before.releases : []).flatMap(
+          ({ name, problem }) =>
+            (problem && reportLossOfClaims(head, unit, { name, problem }, "it is uninstalled")) ?? [],
+        )
+      : await findDroppedStorage(sides, run, before, after);
     return findings.length === 0 ? run : { ...run, findings: [...run.findings, ...findings] };
   }
 

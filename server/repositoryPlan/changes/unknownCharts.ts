@@ -17,7 +17,12 @@ import { createDeletionFinding } from "../../applyPlan/analysis/public.ts";
 import { losesData } from "../../applyPlan/plan/public.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../../applyPlan/types/public.ts";
 import { reinstallsRelease } from "../../checks/rules/public.ts";
-import { findDeployer, getToolProfile, resolvePrunedObjects } from "../../desiredState/deployers/public.ts";
+import {
+  type ApplyUnit,
+  findDeployer,
+  getToolProfile,
+  resolvePrunedObjects,
+} from "../../desiredState/deployers/public.ts";
 import { gapCauseByRefusalCode, type RenderProblem, startsWithKeys } from "../../desiredState/render/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
@@ -67,13 +72,15 @@ function formatPaths(storage: readonly StorageValue[]): string {
 }
 
 /**
- * Gives a release that is uninstalled the row that stands for its data. `cause` says why it goes. The outcome is
- * unknown unless its values ask for storage, since the chart may have a PVC by default.
+ * Gives a release that is uninstalled the row that stands for its data. `cause` says why it goes. The chart may have a
+ * PVC by default, so a certain uninstall is a possible loss whatever its values say. Any other needs values that ask
+ * for storage, and is otherwise unknown.
  */
-export function toUninstallRow(release: UnknownRelease, cause: string): DeletionRow {
+export function toUninstallRow(release: UnknownRelease, cause: string, isCertain = false): DeletionRow {
   const { name, owner, problem, storage } = release;
   if (storage.length > 0)
     return toLossOfClaims(owner, name, `${cause}. ${capitalize(describeStorage(release))}`, problem);
+  if (isCertain) return toLossOfClaims(owner, name, cause, problem);
   const { code, message, nextStep } = problem;
   const reason = `the data of release ${name} is unknown, since ${message}`;
   const gap = { cause: gapCauseByRefusalCode[code], reason, ...(nextStep && { nextStep }) };
@@ -128,14 +135,22 @@ export async function findDroppedStorage(
     const cause = successor
       ? `its values switch off the storage in ${formatPaths(lost)}`
       : `${describeDeparture(former, before, releases)}. ${capitalize(describeStorage({ ...former, storage: lost }))}`;
-    const row = toLossOfClaims(readObjectKey(unknownClaim), former.name, cause, problem);
-    const { file, range } = unit.declaredAt;
-    const settings = { ...head.getRuleConfig(file), text: head.inputTexts.get(file) };
-    const finding = createDeletionFinding(row, { range, path: [] }, settings);
-    if (finding !== undefined)
-      findings.push({ ...finding, file, related: [], ...(successor && { causeKeys: lost[0]?.keys }) });
+    const finding = reportLossOfClaims(head, unit, { name: former.name, problem }, cause);
+    if (finding !== undefined) findings.push({ ...finding, ...(successor && { causeKeys: lost[0]?.keys }) });
   }
   return findings;
+}
+
+export function reportLossOfClaims(
+  head: UnitTree,
+  { declaredAt: { file, range } }: ApplyUnit,
+  { name, problem }: Pick<UnknownRelease, "name" | "problem">,
+  cause: string,
+): UnitFinding | undefined {
+  const row = toLossOfClaims(readObjectKey(unknownClaim), name, cause, problem);
+  const settings = { ...head.getRuleConfig(file), text: head.inputTexts.get(file) };
+  const finding = createDeletionFinding(row, { range, path: [] }, settings);
+  return finding && { ...finding, file, related: [] };
 }
 
 function isSameRelease(

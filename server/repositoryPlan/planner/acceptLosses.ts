@@ -99,7 +99,7 @@ function listUnitSites(unit: ApplyUnit): readonly Site[] {
   const folder: readonly Site[] =
     entryFile === declaredAt.file && deployer ? [] : [{ file: entryFile, pattern: "folder" }];
   if (source.kind !== "chart") return [...folder, declaration];
-  if (deployer !== undefined) return [declaration, ...folder];
+  if (unit.declaration !== undefined) return [declaration, ...folder];
   const valuesFiles = source.release.values.filter((one) => typeof one === "string");
   return [...valuesFiles.toReversed().map((file): Site => ({ file, pattern: "file" })), ...folder, declaration];
 }

@@ -81,7 +81,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   const getPlanner = (selection: UnitSelection): Planner =>
     findClusterView === undefined ? planner : withSimulatedCluster(planner, selection, findClusterView(selection.unit));
 
-  const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
+  let readReleases: PlanOptions["readReleases"];
+  const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined, { readReleases }));
 
   /** Renders and predicts a unit again, taking into account what the other units of the commit do. */
   async function predictInCommit(
@@ -176,6 +177,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
     },
     async *analyze(units, planOptions = {}, { cache, onlyUnitId } = {}) {
       const { signal, onProgress } = planOptions;
+      readReleases = planOptions.readReleases;
       if (signal !== undefined) setMaxListeners(0, signal);
       // Mark all discovered units as seen: one that was not passed in `units` belongs to another shard, even if a unit
       // of this shard declares it.

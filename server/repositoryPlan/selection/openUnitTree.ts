@@ -91,7 +91,9 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
     readsReleases: options.readsReleases,
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
-    openSession(rendered, { states, snapshots, detailsFor, commit, formerKeys, runsHere, onEarlyFinding } = {}, views) {
+    openSession(rendered, sessionOptions = {}, views) {
+      const { states, snapshots, detailsFor, commit, formerKeys, runsHere, onEarlyFinding, readReleases } =
+        sessionOptions;
       const { cluster: loadCluster } = options;
       return createUnitSession({
         ...options,
@@ -104,6 +106,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
         formerKeys,
         runsHere,
         onEarlyFinding,
+        readsReleasesOfObjects: readReleases !== undefined || options.readsReleases === true,
         async renderKustomization(file) {
           const [unit, otherUnit] = catalog.findUnitsUsing(file);
           return unit === undefined || otherUnit !== undefined ? undefined : catalog.render(unit, { open: inputTexts });

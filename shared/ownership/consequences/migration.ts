@@ -25,7 +25,7 @@ import { knownFromEvidence } from "../model/confidence.ts";
 import { withDefaults } from "../model/defaults.ts";
 import type { DecidedApplier, LiveLookupResult, LiveObject, Snapshot } from "../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../model/stringData.ts";
-import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
+import { getLiveWithAdoptedEntries, hasLastAppliedAnnotation } from "../owners/deployers.ts";
 import { forcesConflicts, getForceConflictsOption } from "../owners/managers.ts";
 import {
   argoManager,
@@ -36,11 +36,7 @@ import {
 } from "../owners/managerTable.ts";
 import { computeAppliedLeafFields, ownsLastAppliedAnnotation, readLastAppliedObject } from "../owners/owners.ts";
 import { findDroppedFields, type RemovedField } from "../prediction/fields/droppedFields.ts";
-import {
-  hasLastAppliedAnnotation,
-  mergeUpdateEntries,
-  takeOverClientSideEntries,
-} from "../prediction/kubectlMigration.ts";
+import { mergeUpdateEntries, takeOverAfterApply } from "../prediction/kubectlMigration.ts";
 import { type FieldConflict, predict } from "../prediction/predict.ts";
 import { getFinalApplyOutcome, listRefusedFields } from "../refusals/outcome.ts";
 import { formatFieldPaths } from "../wording/groupByAncestor.ts";
@@ -221,11 +217,15 @@ function listMigrationSteps({ manager }: DecidedApplier): readonly MigrationStep
     (clientSideManager: string): MigrationStep =>
     (live) =>
       mergeUpdateEntries(live, [clientSideManager], manager);
-  const kubectlSteps: MigrationStep[] = ["apply", (live) => takeOverClientSideEntries(live, manager), "apply"];
-  if (manager === fluxManager) return [(live, snapshot) => getLiveWithAdoptedEntries(snapshot, live), "apply"];
+  const twoApplies: MigrationStep[] = [
+    "apply",
+    (live, snapshot) => takeOverAfterApply(live, snapshot, manager),
+    "apply",
+  ];
+  if (manager === fluxManager) return [(live, snapshot) => getLiveWithAdoptedEntries(snapshot, live), ...twoApplies];
   if (helmManagers.includes(manager)) return [createTakeoverStep(manager), "apply"];
-  if (manager === argoManager) return [createTakeoverStep(kubectlClientSideManager), ...kubectlSteps];
-  return getForceConflictsOption(manager)?.tool === "kubectl" ? kubectlSteps : undefined;
+  if (manager === argoManager) return [createTakeoverStep(kubectlClientSideManager), ...twoApplies];
+  return getForceConflictsOption(manager)?.tool === "kubectl" ? twoApplies : undefined;
 }
 
 /**

@@ -51,9 +51,14 @@ export interface Snapshot {
   readonly formerHook?: Value | undefined;
   /**
    * Set if the object declares a Helm release, and this change makes the deployer uninstall that release.
-   * `deletedObjects` lists only the objects whose kinds can hold data.
+   * `deletedObjects` lists only the objects whose kinds can hold data. `isUnreadable` is set if nothing can list them.
    */
-  readonly reinstall?: (ReleaseUninstall & { readonly deletedObjects: readonly UninstalledObject[] }) | undefined;
+  readonly reinstall?:
+    | (ReleaseUninstall & {
+        readonly deletedObjects: readonly UninstalledObject[];
+        readonly isUnreadable?: boolean | undefined;
+      })
+    | undefined;
   /**
    * Set if the object was rendered from a kustomization or chart. `as deployed`: including what Flux or Argo CD adds.
    * `alone`: from the kustomization's or chart's own files only.

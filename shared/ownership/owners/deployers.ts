@@ -1,15 +1,15 @@
 /** What deployers add to the objects that they apply, and the managedFields entries that they adopt first. */
 
-import { lastAppliedAnnotation, withoutLastApplied } from "../../apply/lastApplied.ts";
+import { lastAppliedAnnotation, lastAppliedPath, withoutLastApplied } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { templateGenerationAnnotation } from "../../apply/serverFields.ts";
 import { equalPaths, type FieldPath, fieldPath } from "../../fieldpath/pathElement.ts";
-import { emptySet, union } from "../../fieldpath/set.ts";
+import { createFieldSet, emptySet, union } from "../../fieldpath/set.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
 import type { ApplyPolicy } from "../model/applyPolicy.ts";
 import type { DecidedApplier, LiveObject, Snapshot } from "../model/snapshot.ts";
 import { getManagerTool, isHelmManager } from "./managers.ts";
-import { fluxHelmManager, fluxManager, helmManager } from "./managerTable.ts";
+import { beforeFirstApplyManager, fluxHelmManager, fluxManager, helmManager } from "./managerTable.ts";
 import { isApplyEntryOf, ownsLastAppliedAnnotation } from "./owners.ts";
 
 /**
@@ -36,6 +36,21 @@ export function isEntryAdoptedByApplier(
     ({ manager, isPrefix, operation = entry.operation }) =>
       operation === entry.operation && (isPrefix ? entry.manager.startsWith(manager) : entry.manager === manager),
   );
+}
+
+/**
+ * Whether the applier adopts the entry that the server creates at the first apply of an object without managedFields.
+ * That entry owns all of the object, so each field that the manifest lacks is then removed.
+ */
+export function adoptsFirstEntry(snapshot: Pick<Snapshot, "applier" | "policy">, live: LiveObject): boolean {
+  if (live.managedFields.length > 0 || live.problems.length > 0) return false;
+  const fields = hasLastAppliedAnnotation(live) ? createFieldSet(lastAppliedPath) : emptySet;
+  const identity = { manager: beforeFirstApplyManager, operation: "Update", apiVersion: "", subresource: "" } as const;
+  return isEntryAdoptedByApplier(snapshot, { ...identity, time: undefined, fields });
+}
+
+export function hasLastAppliedAnnotation({ object }: LiveObject): boolean {
+  return stringAt(object, "metadata", "annotations", lastAppliedAnnotation) !== undefined;
 }
 
 /** The live object after the deployer has adopted other managers' fields; unchanged if it adopts none. */

@@ -34,7 +34,7 @@ import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
 import { describeStaleness, formatShortFieldPath } from "../wording/words.ts";
 import { repeatAdmission } from "./admission/repeat.ts";
 import { applyClientSide, findAnnotationSizeError } from "./clientSideApply.ts";
-import { completeMigration, isMigratedByKubectl } from "./kubectlMigration.ts";
+import { completeMigration, hasSecondApply } from "./kubectlMigration.ts";
 import { maySendLiveValue } from "./placeholderValues.ts";
 import {
   findFatalValidationErrors,
@@ -241,7 +241,7 @@ function applyServerSide(snapshot: Snapshot, applier: DecidedApplier, hasDeploye
     resetFields: kind.resetFields,
   };
   const outcome = predictApply(request);
-  return hasDeployerSteps && isMigratedByKubectl(snapshot) ? completeMigration(snapshot, request, outcome) : outcome;
+  return hasDeployerSteps && hasSecondApply(snapshot) ? completeMigration(snapshot, request, outcome) : outcome;
 }
 
 /** Passes a lazy outcome through admission, once. */
@@ -288,7 +288,7 @@ function isUnchangedAfterDefaulting(snapshot: Snapshot, { object }: NonNullable<
   // Ignore the last-applied annotation: a client-side apply always writes it, and a replace, a migration or a
   // deployer's adoption may remove it.
   const ignoresLastApplied =
-    isMigratedByKubectl(snapshot) ||
+    hasSecondApply(snapshot) ||
     snapshot.policy?.managerAdoption?.includesLastAppliedOwners === true ||
     (snapshot.applier.decided && ["client-side", "replace"].includes(snapshot.applier.with));
   return ignoresLastApplied

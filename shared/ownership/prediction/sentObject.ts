@@ -54,15 +54,20 @@ export const getSentObject: (snapshot: Snapshot) => Value = memoize((snapshot) =
   for (const { section, key, value } of listHelmReleaseMetadata(snapshot))
     sentObject = setNestedValue(sentObject, ["metadata", section, key], value);
   if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return sentObject;
-  const adoptedEntry = live.live.managedFields.find(
-    (entry) => entry.manager === applier.manager && isEntryAdoptedByApplier(snapshot, entry),
-  );
-  if (adoptedEntry !== undefined) sentObject = addTrackingMetadata(sentObject, adoptedEntry, live.live.object, policy);
   const applierEntry = findAppliersManagedFieldsEntry(snapshot);
-  // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
-  const objectWithTracking = live.live.managedFields
-    .filter(({ manager }) => manager === applier.manager)
-    .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), sentObject);
+  // After a switch from client-side apply, the tracking metadata is in the applier's Update entry, in one that it
+  // adopts, or in none.
+  const { object: liveObject, managedFields } = live.live;
+  const heldFields =
+    managedFields.length === 0
+      ? [computeFieldSet(new Map([["metadata", valueAt(liveObject, "metadata") ?? null]]), snapshot.kind.type)]
+      : managedFields
+          .filter((entry) => entry.manager === applier.manager || isEntryAdoptedByApplier(snapshot, entry))
+          .map(({ fields }) => fields);
+  const objectWithTracking = heldFields.reduce(
+    (object, fields) => addTrackingMetadata(object, { manager: applier.manager, fields }, liveObject, policy),
+    sentObject,
+  );
   return applierEntry !== undefined && isNormalizedByDeployer(snapshot)
     ? addDefaultsOwnedByApplier(snapshot, objectWithTracking, applierEntry, live.live)
     : objectWithTracking;

@@ -10,7 +10,7 @@ import { memoize } from "../../util/collections.ts";
 import { getServerAnswer } from "../model/serverAnswer.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../owners/deployers.ts";
-import { isMigratedByKubectl } from "../prediction/kubectlMigration.ts";
+import { hasSecondApply } from "../prediction/kubectlMigration.ts";
 import { predict } from "../prediction/predict.ts";
 import { findExclusiveFieldPairs } from "./excludedFields.ts";
 import { findImmutableFieldChanges } from "./validation/immutable.ts";
@@ -42,9 +42,11 @@ export const getDecisiveSnapshot: (snapshot: Snapshot) => Snapshot = memoize((sn
     : dryRun;
 });
 
-/** The snapshot of kubectl's first request alone, if the server refuses the object that its migration would leave. */
+/** The snapshot of the first request alone, if the server refuses the object that its migration would leave. */
 export const withoutRefusedMigration: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
-  if (!isMigratedByKubectl(snapshot) || getServerAnswer(snapshot) !== undefined) return snapshot;
+  // kubectl only warns of that, whereas Flux fails from then on.
+  const isTolerated = hasSecondApply(snapshot) && snapshot.policy?.managerAdoption?.followsDryRun !== true;
+  if (!isTolerated || getServerAnswer(snapshot) !== undefined) return snapshot;
   const refusedPaths = [...findImmutableFieldChanges(snapshot).map(({ path }) => path), ...listInvalidPaths(snapshot)];
   return refusedPaths.length === 0 ? snapshot : { ...snapshot, skippedMigration: { refusedPaths } };
 });

@@ -16,6 +16,9 @@ import type { Rule } from "../rule.ts";
  * last release in the live object's status. Without `releaseName`, the name is made from `targetNamespace`, so adding
  * that field renames the release too.
  *
+ * The objects come from the HelmRelease's inventory, or else from Helm's release. If neither can be read, the finding
+ * is a possible loss of data.
+ *
  * With `upgrade.remediation.strategy: uninstall`, a plan also has this finding if the upgrade will fail.
  *
  * What to do: keep the old value. For a renamed chart, set `upgrade.chartNameChangeStrategy: InPlaceUpdate`. If you
@@ -26,7 +29,7 @@ export const reinstallsRelease: Rule = {
   severity: "warning",
   check({ reinstall, live: answer, dataKinds }, _prediction, report) {
     if (reinstall === undefined || getUpToDateLiveObject(answer) === undefined) return;
-    const { release, newNamespace, keys, reason, advice, deletedObjects } = reinstall;
+    const { release, newNamespace, keys, reason, advice, deletedObjects, isUnreadable } = reinstall;
     const lostObjects = deletedObjects
       .filter(({ key, live }) => describeDataLostByDeletion(live ?? toUnreadObject(key), { dataKinds }) !== undefined)
       .map(({ key }) => key);
@@ -38,9 +41,13 @@ export const reinstallsRelease: Rule = {
         : `uninstall release ${release.name} and install it again${losesData ? `, without the data of ${formatList(namesWithData)}` : ""}: ${reason}. Old objects stay behind unless their template names a namespace`;
     report({
       path: fieldPath(...keys),
-      verdict: losesData ? "losesData" : "changes",
-      lostObjects,
-      detail,
+      ...(isUnreadable
+        ? {
+            verdict: "mayLoseData",
+            dataLoss: true,
+            detail: `${detail}. The release could not be read, and may hold data`,
+          }
+        : { verdict: losesData ? "losesData" : "changes", lostObjects, detail }),
       advice,
     });
   },

@@ -45,6 +45,7 @@ import {
 } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
 import { hasOnlyOwnChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { hasSecondApply } from "../../../../shared/ownership/prediction/kubectlMigration.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { isAddedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
 import { isRowInDoubt } from "../../../../shared/ownership/prediction/threeWayDiff/doubt.ts";
@@ -233,10 +234,12 @@ function losesOthersValue(snapshot: Snapshot, row: DiffRow): boolean {
   const { path, theirs, written, holders } = row;
   const { live } = snapshot;
   if (isAddition(row) || live.state !== "live" || isSimulated(live)) return false;
-  // A scale to zero leaves no owner. No default is zero, and an apply of it would have had an owner.
-  if (holders.length === 0) return isScaleToZero({ path, live: theirs }) && live.live.managedFields.length > 0;
   // An Update entry also owns what the server filled in during its write.
   const isChosen = written !== undefined || (theirs !== "" && compareLiveValueWithDefault(snapshot, path) === "other");
+  // Without managedFields, the second apply removes whatever anybody has added.
+  if (live.live.managedFields.length === 0) return written === undefined && isChosen && hasSecondApply(snapshot);
+  // A scale to zero leaves no owner. No default is zero, and an apply of it would have had an owner.
+  if (holders.length === 0) return isScaleToZero({ path, live: theirs });
   return isChosen && listOtherHolders(snapshot, row).length > 0;
 }
 

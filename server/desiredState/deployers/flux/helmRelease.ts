@@ -25,7 +25,7 @@ import {
 import { readHelmResourcePolicy } from "../helm/command.ts";
 import { helmHooks } from "../helm/hooks.ts";
 import { findOversizedRecord, findRemovedApis } from "../helm/preflight.ts";
-import { isDeletedByUninstall } from "../helm/uninstall.ts";
+import { isDeletedByUninstall, toUninstallPolicy } from "../helm/uninstall.ts";
 import { isKind } from "../locatedFields.ts";
 import { getHelmReleaseComparison } from "./comparison.ts";
 import {
@@ -43,7 +43,7 @@ import { handOverFromHelmRelease } from "./fieldHandover.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
 import { fluxInputs } from "./inputs.ts";
-import { decideRelease, readLastRun } from "./releaseDecision.ts";
+import { decideRelease, findUnlistedRelease, readLastRun } from "./releaseDecision.ts";
 import { runRelease } from "./releaseRun.ts";
 import { listUnpredictedFluxSettings } from "./unpredicted.ts";
 
@@ -117,6 +117,7 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
     },
     managedObjectKeys: readSameClusterInventory(owner),
     // Older versions of helm-controller keep no inventory.
+    release: findUnlistedRelease(owner),
     claimNamespace:
       valueAt(owner, "status", "inventory") === undefined && valueAt(owner, "spec", "kubeConfig") === undefined
         ? (stringAt(owner, "spec", "targetNamespace") ?? stringAt(owner, "metadata", "namespace"))
@@ -142,10 +143,9 @@ function getPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
   const policy = { tool: "Flux", unit: describeController(config.controller), ...readHelmResourcePolicy(live) };
   const cause = describeUninstall(config);
   const uninstall = config.decision?.uninstall;
-  if (cause === undefined || uninstall === undefined) return policy;
-  const notPrunedReason = isDeletedByUninstall(live) === false ? policy.notPrunedReason : undefined;
-  const { tool, unit, keepAnnotation } = policy;
-  return { tool, unit, keepAnnotation, notPrunedReason, cause, preventPruneAdvice: uninstall.advice };
+  return cause === undefined || uninstall === undefined
+    ? policy
+    : toUninstallPolicy(policy, live, cause, uninstall.advice);
 }
 
 function describeUninstall({ decision }: DeployerConfig): string | undefined {

@@ -5,9 +5,11 @@
 
 import { equalValues, isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
+import { mayHoldData } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { ReleaseUninstall } from "../../../../shared/ownership/model/applyPolicy.ts";
 import type { ReleaseRun } from "../../../../shared/ownership/model/origin.ts";
-import type { DecisionRequest, UnitDecision } from "../deployer.ts";
+import type { DecisionRequest, UninstalledRelease, UnitDecision } from "../deployer.ts";
 import { readInventory } from "./controller.ts";
 import { composeReleaseName } from "./releaseName.ts";
 import { decideIfSuspended, readSpecAfterApply } from "./specAfterApply.ts";
@@ -182,6 +184,25 @@ export function readLastRun(live: Value): ReleaseRun | undefined {
   const laterAction = isRollback ? "rollback" : "upgrade";
   const chartVersion = stringAt(snapshot, "chartVersion");
   return { action: revision === 1 ? "install" : laterAction, revision, chartVersion, isFailed: status === "failed" };
+}
+
+/** Finds the release of a live HelmRelease, unless its inventory says all that an uninstall may lose. */
+export function findUnlistedRelease(live: Value): UninstalledRelease | undefined {
+  const isRemote = valueAt(live, "spec", "kubeConfig") !== undefined;
+  const hasInventory = valueAt(live, "status", "inventory") !== undefined;
+  if (hasInventory && !(isRemote && readInventory(live).some((key) => mayHoldData(key)))) return undefined;
+  const snapshot = findLatestSnapshot(live);
+  const readOption = (key: string): string | undefined => stringAt(live, "spec", key) || undefined;
+  const { name, namespace = "" } = readObjectKey(live);
+  return {
+    name:
+      stringAt(snapshot, "name") ?? composeReleaseName(name, readOption("releaseName"), readOption("targetNamespace")),
+    namespace: stringAt(snapshot, "namespace") ?? readOption("targetNamespace") ?? namespace,
+    storageNamespace: stringAt(live, "status", "storageNamespace") || (readOption("storageNamespace") ?? namespace),
+    // The API versions before v2beta2 have no history.
+    isInstalled: snapshot !== undefined || valueAt(live, "status", "lastReleaseRevision") !== undefined,
+    isRemote,
+  };
 }
 
 function findLatestSnapshot(live: Value): Value | undefined {

@@ -17,6 +17,7 @@ import { findProgramMajor, isServerSideRequested } from "./commandOptions.ts";
 import { helmHooks } from "./hooks.ts";
 import { predictHelmOutcome } from "./outcome.ts";
 import { runHelmPreflight } from "./preflight.ts";
+import { toUninstallPolicy } from "./uninstall.ts";
 
 export const helmCliDeployer: Deployer = {
   kind: undefined,
@@ -34,12 +35,12 @@ export const helmCliDeployer: Deployer = {
     };
   },
   policy: createApplyPolicy,
-  getPrunePolicy: ({ release }, live) => ({
-    tool: "Helm",
-    unit: `release ${release?.name ?? ""}`,
-    ...readHelmResourcePolicy(live),
-    ...describeLossForAdopter(release, live),
-  }),
+  getPrunePolicy({ release, upgradeFlags }, live) {
+    const policy = { tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readHelmResourcePolicy(live) };
+    if (!upgradeFlags?.uninstalls) return { ...policy, ...describeLossForAdopter(release, live) };
+    const advice = `To keep it: undo this, add "${policy.keepAnnotation}" to its template, sync, then uninstall`;
+    return toUninstallPolicy(policy, live, `helmfile uninstalls ${policy.unit}`, advice);
+  },
   migrationAdvice: {
     rollbackStep: "Then upgrade with --server-side=false, or Helm 4 goes on server-side.",
   },

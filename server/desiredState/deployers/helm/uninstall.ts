@@ -15,6 +15,13 @@ export function isDeletedByUninstall(liveObject: Value, isAsSent = false): boole
   return isFromChart === undefined ? undefined : !isFromChart;
 }
 
+/** Turns the policy of an upgrade into that of an uninstall, from which annotating the live object does not protect. */
+export function toUninstallPolicy(policy: PrunePolicy, liveObject: Value, cause: string, advice: string): PrunePolicy {
+  const notPrunedReason = isDeletedByUninstall(liveObject) === false ? policy.notPrunedReason : undefined;
+  const { tool, unit, keepAnnotation } = policy;
+  return { tool, unit, keepAnnotation, notPrunedReason, cause, preventPruneAdvice: advice };
+}
+
 /**
  * Predicts whether an existing object is deleted when its release moves to another namespace. If the object's manifest
  * has no `metadata.namespace`, the uninstall looks for the object in the new namespace, and so leaves it behind in the

@@ -118,18 +118,27 @@ export async function renderRelease(
   const writtenEntry = state.releases.find((item) => equalValues(item.value, declaration.value));
   // The release is missing from the state if a later document of the helmfile replaces the list of releases.
   if (writtenEntry === undefined) return { rendering: { objects: [], files: new Map() } };
-  const releaseEntry = restoreStringScalars(writtenEntry);
+  const releaseEntry = withoutUnusedOptions(restoreStringScalars(writtenEntry));
   const { value } = releaseEntry;
   const name = stringAt(value, "name") ?? declaration.name;
   const settings = state.settings.value;
   refuseUnsupportedRelease(releaseEntry, state);
+  const condition = stringAt(value, "condition");
+  if (condition && valueAt(settings, "renderedvalues", ...condition.split(".")) === false)
+    return { rendering: { objects: [], files: new Map() } };
+  const target = {
+    name,
+    namespace:
+      stringAt(settings, "namespace") ||
+      expandReleasePlaceholders(stringAt(value, "namespace") ?? "", value) ||
+      undefined,
+    contexts: listContexts(value, state),
+  };
+  if (isUninstalled(value)) return renderUninstall(target, releaseEntry, state, workspace);
   const serverSide = readServerSideOption([
     fieldAt(releaseEntry, "serverSide"),
     fieldAt(state.settings, "helmDefaults", "serverSide"),
   ]);
-  const condition = stringAt(value, "condition");
-  if (condition && valueAt(settings, "renderedvalues", ...condition.split(".")) === false)
-    return { rendering: { objects: [], files: new Map() } };
   const getOption = (key: string): Value | undefined =>
     valueAt(value, key) ?? valueAt(settings, "helmDefaults", key) ?? valueAt(settings, key);
   const nameField = fieldAt(writtenEntry, "name");
@@ -141,11 +150,7 @@ export async function renderRelease(
   );
   const { release, rendering } = await workspace.renderChart({
     ...(await locateChart(releaseEntry, state, workspace)),
-    name,
-    namespace:
-      stringAt(settings, "namespace") ||
-      expandReleasePlaceholders(stringAt(value, "namespace") ?? "", value) ||
-      undefined,
+    ...target,
     values: [
       ...(getOption("reuseValues") === true ? [{ unknown: "the last release" }] : []),
       ...values.flat(),
@@ -153,7 +158,6 @@ export async function renderRelease(
       ...parameters.flatMap((item) => item.values),
     ],
     flags: parameters.flatMap(({ flags }) => flags),
-    contexts: listContexts(value, state),
     postRenderer: readPostRenderer(releaseEntry, state),
     workingFolder: state.folder,
     ...(nameField && !state.isBuildOutput && { entry: locateKey(nameField) }),
@@ -174,6 +178,53 @@ export async function renderRelease(
     },
   });
   return { release, rendering: markUnknownStrings(rendering, secretReferenceOrigin, hasSecretReference) };
+}
+
+function isUninstalled(release: Value): boolean {
+  return valueAt(release, "installed") === false;
+}
+
+/** The options that decide whether a release is uninstalled, and where. */
+const uninstallOptions = [
+  "name",
+  "namespace",
+  "kubeContext",
+  "chart",
+  "installed",
+  "installedTemplate",
+  "condition",
+  "inherit",
+];
+
+/** An uninstall needs no values, so those that cannot be read must not keep it from being checked. */
+function withoutUnusedOptions(entry: LocatedValue): LocatedValue {
+  if (!isUninstalled(entry.value)) return entry;
+  return { ...entry, value: new Map([...asMap(entry.value)].filter(([key]) => uninstallOptions.includes(key))) };
+}
+
+/** The chart is neither fetched nor rendered. Its folder only selects the project config's entries. */
+async function renderUninstall(
+  target: Pick<Parameters<UnitWorkspace["renderChart"]>[0], "name" | "namespace"> & {
+    readonly contexts: readonly string[];
+  },
+  releaseEntry: LocatedValue,
+  { folder, isBuildOutput }: HelmfileState,
+  workspace: UnitWorkspace,
+): Promise<RenderingWithRelease> {
+  const { value } = releaseEntry;
+  const installedField = isBuildOutput ? undefined : fieldAt(releaseEntry, "installed");
+  const reference = expandReleasePlaceholders(stringAt(value, "chart") ?? "", value);
+  const chart = (await findLocalChart(reference, folder, workspace.repository)) ?? folder;
+  const upgradeFlags = { isSetByHelmfile: true, uninstalls: true } as const;
+  return workspace.renderChart({
+    ...target,
+    ...(installedField && { entry: locateKey(installedField) }),
+    chart,
+    values: [],
+    flags: [],
+    valuesPolicy: "reset",
+    upgradeFlags,
+  });
 }
 
 /** Counterparts in Go: `ApplyOverrides`, `ExecuteTemplates` and `kubeConnectionFlags`. */
@@ -210,13 +261,7 @@ function refuseUnsupportedRelease(releaseEntry: LocatedValue, { isBuildOutput, s
       helmfileBuildAdvice,
       "plugin",
     );
-  const installedField = fieldAt(releaseEntry, "installed");
-  if (installedField?.value === false)
-    throwRenderErrorAt(
-      installedField,
-      "helmfile uninstalls this release if it exists",
-      "Remove the entry once the release is gone",
-    );
+  if (isUninstalled(value)) return;
   refuseUnknownOptions(releaseEntry, "releases", [...knownReleaseOptions, ...templatedReleaseOptions]);
   refuseUnknownOptions(fieldAt(settings, "helmDefaults"), "helmDefaults", knownHelmDefaultsOptions);
 }

@@ -119,6 +119,8 @@ export interface UpgradeFlags {
   readonly recreatesPods?: boolean;
   /** Set if helmfile runs Helm. It has settings for some of these flags, and passes the others on. */
   readonly isSetByHelmfile?: true;
+  /** Set if helmfile runs `helm uninstall` in place of the upgrade. The release then has no chart. */
+  readonly uninstalls?: true;
   /** `helm install` fails if the release exists, and `helm upgrade` without `--install` if it does not. */
   readonly requiredRelease?: "absent" | "present";
   /** The flags on the command line that some Helm versions refuse, such as "--force". */

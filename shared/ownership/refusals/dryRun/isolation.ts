@@ -12,7 +12,7 @@ import { isPatchedFromUnreadRelease } from "../../model/releaseState.ts";
 import { chartDigestInputName, kubePatchInputName } from "../../model/renderFacts.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../owners/deployers.ts";
-import { isMigratedByKubectl } from "../../prediction/kubectlMigration.ts";
+import { hasSecondApply } from "../../prediction/kubectlMigration.ts";
 import { predict, predictWithoutDeployerSteps } from "../../prediction/predict.ts";
 import { findDeployerVersionCaveat, findPendingCrdCaveat, getFinalApplyOutcome } from "../outcome.ts";
 
@@ -29,8 +29,8 @@ export function findDoubtAboutAnswer(snapshot: Snapshot, outcome: DryRunOutcome)
   // Flux starts with the same dry run, and stops if that is refused.
   if (!(isRefused && policy?.managerAdoption?.followsDryRun) && dependsOnAdoption(snapshot))
     return `${policy?.tool} first takes over the fields of other managers`;
-  if (!isRefused && isMigratedByKubectl(snapshot) && dependsOnDeployerSteps(snapshot))
-    return "kubectl then removes fields of its client-side apply, in a second request";
+  if (!isRefused && hasSecondApply(snapshot) && dependsOnDeployerSteps(snapshot))
+    return `${policy?.tool ?? "kubectl"} then removes fields of its client-side apply, in a second request`;
   return isRefused ? (findDoubtAboutRefusal(snapshot, outcome) ?? findGuessInRequest(snapshot, outcome)) : undefined;
 }
 

@@ -119,13 +119,15 @@ describe("a HelmRelease", () => {
     expect(losses).toEqual([expect.stringContaining("values of db ask for storage")]);
   });
 
-  test.each<[string, Tree, string]>([
-    ["removal", { "apps/db.yaml": undefined }, "removes-object"],
-    ["reinstall", { "apps/db.yaml": printRelease({ releaseName: "orders" }) }, "reinstalls-release"],
-  ])("passes without storage, and its %s has a gap for its data", async (_, change, code) => {
-    const report = await review(createTree({}), change);
-    expect(report.findings).toMatchObject([{ code, message: expect.stringMatching(/^Apply will /) }]);
-    expect(listUnknownData(report)).toMatchObject([{ cause: "not-fetched" }]);
+  test.each<[string, object, Tree]>([
+    ["removal", {}, { "apps/db.yaml": undefined }],
+    ["reinstall", {}, { "apps/db.yaml": printRelease({ releaseName: "orders" }) }],
+    ["removal", { persistence: { enabled: true, existingClaim: "data" } }, { "apps/db.yaml": undefined }],
+    ["removal", { persistence: { enabled: true, resourcePolicy: "keep" } }, { "apps/db.yaml": undefined }],
+  ])("may lose data by its %s with the values %j, since its chart may have other PVCs", async (_, values, change) => {
+    expect(await listLosses(createTree({ values }), change)).toEqual([
+      expect.stringMatching(/may delete the PVCs of release db.*--fetch/),
+    ]);
   });
 
   test.each<[object, readonly RegExp[], number]>([
@@ -146,8 +148,6 @@ describe("a HelmRelease", () => {
 
   test.each<[string, Files]>([
     ["it is suspended", createTree({ values: storage, suspend: true })],
-    ["it uses an existing claim", createTree({ values: { persistence: { enabled: true, existingClaim: "data" } } })],
-    ["it keeps its claim", createTree({ values: { persistence: { enabled: true, resourcePolicy: "keep" } } })],
     [
       "claims are exempt",
       { ...tree, ".field-ownership.yaml": 'paths:\n- path: "**"\n  dataKinds: {PersistentVolumeClaim: false}\n' },
