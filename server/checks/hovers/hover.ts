@@ -3,7 +3,13 @@
  * Invariant: never waits; it uses what the snapshot has and states what is missing.
  */
 
-import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import {
+  equalPaths,
+  type FieldPath,
+  fieldPath,
+  getFieldName,
+  isAtOrBelow,
+} from "../../../shared/fieldpath/pathElement.ts";
 import {
   fieldPathAtOffset,
   findAliasUsesAt,
@@ -76,7 +82,12 @@ export function buildHover(
   const { path } = hoveredField;
   const ownedPath = findAtomicAncestor(kind.type, path) ?? path;
   const findingPaths = [path, ownedPath, findStoredSecretPath(object.kind, path) ?? path];
-  const fieldFindings = findings.filter((finding) => findingPaths.some((one) => equalPaths(finding.path, one)));
+  // If somebody has changed an item's key, such as a port's number, the finding is about the item.
+  const isOfItem = (finding: Finding): boolean =>
+    finding.contested !== undefined && isItemKeyPath(path) && equalPaths(finding.path, path.slice(0, -1));
+  const fieldFindings = findings.filter(
+    (finding) => findingPaths.some((one) => equalPaths(finding.path, one)) || isOfItem(finding),
+  );
   const isOverDiagnostic = fieldFindings.some(({ range }) => range.start <= offset && offset <= range.end);
   const sharedTextPaths = findAliasUsesAt(object, offset, path, kind.type).map((use) =>
     formatCode(formatShortFieldPath(use)),
@@ -111,6 +122,11 @@ export function buildHover(
     mayNameRun,
     mayNameChange,
   };
+}
+
+function isItemKeyPath(path: FieldPath): boolean {
+  const item = path.at(-2);
+  return item?.kind === "key" && item.keys.some(({ name }) => name === getFieldName(path.at(-1)));
 }
 
 /** A contested field's advice is left out, since its choices follow. */

@@ -27,6 +27,8 @@ export interface DisputeWords {
   readonly fields: string;
   /** Undefined unless both values are scalars of one line that may be shown. */
   readonly values: { readonly live: string; readonly sent: string } | undefined;
+  /** Like `values`, but without one that is cut short. A title leaves such a value out. */
+  readonly titleValues: { readonly live?: string; readonly sent?: string };
   /** Undefined unless the values are texts that may be shown. */
   readonly lines: LineWords | undefined;
   /** The items or keys that only the live value has: `/api`, and `the path "/api" of shop.example.com`. */
@@ -88,14 +90,16 @@ function nameOwners({ snapshot, field }: Dispute): string {
   return formatOwnerNames(snapshot, others.length > 0 ? others : field.managers);
 }
 
-function formatScalars({ snapshot, field }: Dispute): Pick<DisputeWords, "values" | "lines"> {
+function formatScalars({ snapshot, field }: Dispute): Pick<DisputeWords, "values" | "titleValues" | "lines"> {
   const { live, sent } = field;
-  const nothing = { values: undefined, lines: undefined };
+  const nothing = { values: undefined, titleValues: {}, lines: undefined };
   if (live === undefined || sent === undefined || isCollection(live) || isCollection(sent)) return nothing;
   if (hasSecretValues(snapshot.object) || isInjectedValue(snapshot, field)) return nothing;
   if ([live, sent].some(isMultiLineText)) return { ...nothing, lines: nameLines(listFieldHunks(snapshot, field)) };
   const [liveText, sentText] = shortenDifferingValues(live, sent, maxValueLength);
-  return { ...nothing, values: { live: liveText, sent: sentText } };
+  const values = { live: liveText, sent: sentText };
+  const titleValues = Object.fromEntries(Object.entries(values).filter(([, text]) => !/…"?$/.test(text)));
+  return { ...nothing, values, titleValues };
 }
 
 /** Undefined for a text that is too large to split. */

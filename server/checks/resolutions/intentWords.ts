@@ -58,13 +58,16 @@ export interface IntentWords {
 }
 
 const wordsByAction = {
-  "keep-mine: overwrite": ({ values, lines, itemEffects, owners, forNow, untilNextWrite }, dispute) => ({
+  "keep-mine: overwrite": (
+    { values, titleValues: { live, sent }, lines, itemEffects, owners, forNow, untilNextWrite },
+    dispute,
+  ) => ({
     short: {
       action(name) {
         const { changedBy } = dispute.authorship;
         if (differsOnlyInNotation(dispute.snapshot, dispute.field)) return `the live ${name} stays, in your spelling`;
-        if (values && changedBy === "them") return `the cluster goes back to ${values.sent}${forNow}`;
-        if (values) return `the cluster gets ${values.sent} in place of ${values.live}${forNow}`;
+        if (values && changedBy === "them") return `the cluster goes back to ${sent ?? `your ${name}`}${forNow}`;
+        if (values) return `the cluster gets ${sent && live ? `${sent} in place of ${live}` : `your ${name}`}${forNow}`;
         return `the cluster ${describeOverwrite(dispute, name)}${forNow}`;
       },
     },
@@ -148,7 +151,7 @@ const wordsByAction = {
     long: { effect: `Deletes the old item, with the changes by ${owners}` },
   }),
 
-  "take-theirs: copy": ({ values, lines, lostItems, forNow, untilNextWrite }, dispute) => {
+  "take-theirs: copy": ({ values, titleValues: { live }, lines, lostItems, forNow, untilNextWrite }, dispute) => {
     const { snapshot, kind, behavior, authorship } = dispute;
     const isPlainHandEdit = behavior === "hand" && kind === "conflict" && !authorship.hasOwnEdit;
     const copied = values?.live ?? (lines && (lines.mine ? "text" : lines.theirsQuoted)) ?? "value";
@@ -156,11 +159,11 @@ const wordsByAction = {
     return {
       short: {
         action(name) {
-          if (values) return `set ${name} to ${values.live}${forNow}`;
+          if (values) return `${live ? `set ${name} to ${live}` : `copy the live ${name}`}${forNow}`;
           const onlyAdds = lostItems !== undefined && onlyAddsTo(dispute.field.sent, dispute.field.live);
           return onlyAdds ? `add ${lostItems.short} to ${name}` : `copy the live ${name}`;
         },
-        actionDroppingEdit: (name) => `drop your edit of ${name}${values ? ` for ${values.live}` : ""}`,
+        actionDroppingEdit: (name) => `drop your edit of ${name}${live ? ` for ${live}` : ""}`,
       },
       long: {
         effect: `Copies the live ${copied} into your files${mentionKeptItems(lostItems)}${mentionReplacedFields(dispute)}${untilNextWrite}`,
@@ -187,10 +190,10 @@ const wordsByAction = {
       advice: (option) => `A patch keeps the live value. Pass ${option}`,
     },
   }),
-  "take-theirs: unset": ({ values }) => ({
+  "take-theirs: unset": ({ titleValues: { live } }) => ({
     short: {
       action: describeOmission,
-      actionDroppingEdit: (name) => `drop your edit of ${name}${values ? ` for ${values.live}` : ""}`,
+      actionDroppingEdit: (name) => `drop your edit of ${name}${live ? ` for ${live}` : ""}`,
     },
     long: {
       effect: "Leaves it unset, as in the cluster",
@@ -310,14 +313,14 @@ const wordsByAction = {
     },
   }),
 
-  "take-over": ({ managers, values, fields }, { kind, leftovers }) => {
+  "take-over": ({ managers, values, titleValues, fields }, { kind, leftovers }) => {
     // Of several fields, the command leaves out those whose deletion would do harm.
     const loss = leftovers.length > 1 ? `loses up to ${fields}` : `loses ${fields}`;
     const handOver = `all fields of ${managers ?? "this file's old entry"} yours`;
     return {
       short: {
         action: () =>
-          `${managers === undefined ? "merge this file's old entry" : "all its fields"}, and the cluster ${kind === "conflict" ? `gets your ${values?.sent ?? "value"}` : loss}`,
+          `${managers === undefined ? "merge this file's old entry" : "all its fields"}, and the cluster ${kind === "conflict" ? `gets your ${titleValues.sent ?? "value"}` : loss}`,
       },
       long: {
         effect:

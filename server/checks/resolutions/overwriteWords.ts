@@ -32,7 +32,8 @@ export function describeOverwrite(dispute: Dispute, name: string): string {
   if (changes === undefined) return `loses its ${name}`;
   if (lostItems !== undefined) {
     const otherCount = hunks.length - changes.lacks.length;
-    return `loses ${lostItems.short}${otherCount > 0 ? ` and ${formatCount(otherCount, "more change")}` : ""}`;
+    if (otherCount > 0) return `loses ${lostItems.short} and ${formatCount(otherCount, "more change")} to ${name}`;
+    return `loses ${lostItems.short}${changes.lacks.length > 1 ? ` of ${name}` : ""}`;
   }
   if (!onlyAdds) return `loses ${hunks.length > 1 ? `${hunks.length} changes` : "their change"} to ${name}`;
   const [added] = changes.addedNames;

@@ -19,7 +19,7 @@ export function selectFindingsAt<F extends FileFinding>(
 }
 
 /** `coversValue` says whether the lines below a field's key count as that field. */
-export function selectFieldsAt<F extends { readonly range: Range }>(
+export function selectFieldsAt<F extends Pick<FileFinding, "range" | "path">>(
   document: TextDocument,
   fields: readonly F[],
   range: Range,
@@ -44,7 +44,8 @@ export function selectFieldsAt<F extends { readonly range: Range }>(
     if (rangesTouch(field.range, range) || (start === startOnLine && start < nextLineStart)) return true;
     if (start >= lineStart || !coversValue(field)) return false;
     const { line: keyLine, character } = document.positionAt(start);
-    return character < (ancestorLines.get(keyLine) ?? 0);
+    // A list item is marked at its first key, and its other keys have the same column.
+    return character - Number(field.path.at(-1)?.kind === "key") < (ancestorLines.get(keyLine) ?? 0);
   });
 }
 

@@ -70,7 +70,11 @@ export function softenOutcomeForUnknownInputs(
     differsOnlyByFluxVersionSuffix(snapshot, path) || differsOnlyByKubePatch(snapshot, path);
   if (outcome.verdict === "changes" && paths.every(differsOnlyByVersion)) return qualifyUnchanged();
   if (outcome.verdict === "changes" && paths.some((path) => hasOtherFluxVersion(snapshot, path))) return outcome;
-  return createUndecidedOutcome(formatShortFieldPath(firstPath), inputNames[0]);
+  // If all of a Secret's data is unknown, so are its keys.
+  const { kind, name } = snapshot.object;
+  const hasUnknownKeys =
+    kind === "Secret" && unknownInputs.some((input) => input.name === inputNames[0] && input.fields.includes("/data"));
+  return createUndecidedOutcome(hasUnknownKeys ? `Secret ${name}` : formatShortFieldPath(firstPath), inputNames[0]);
 }
 
 /**

@@ -84,7 +84,8 @@ function findChange(hunk: Hunk, side: Side, showsOnlyAuthor: boolean): DiffLine[
 
 function printSide(hunk: Hunk, side: Side): readonly string[] {
   const value = getValue(hunk, side) ?? null;
-  if (hunk.kind === "order" && isList(value)) return [printFlowValue(value.map(getItemDisplayName))];
+  if (hunk.kind === "order" && isList(value))
+    return [printFlowValue(value.map((item) => getItemDisplayName(item, value)))];
   if (typeof value !== "string" || (hunk.kind !== "lines" && !isMultiLineText(value))) return [printFlowValue(value)];
   return splitTextLines(value).map((line) => line.trim() || "(empty line)");
 }

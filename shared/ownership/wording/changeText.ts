@@ -221,11 +221,11 @@ function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
   for (const indexes of items.toSorted((a, b) => a.live - b.live)) {
     const liveItem = live[indexes.live];
     const sentItem = sent[indexes.file];
-    if (liveItem === undefined) addedNames.push(getItemDisplayName(sentItem ?? null));
-    else if (sentItem === undefined) lacks.push(getItemDisplayName(liveItem));
+    if (liveItem === undefined) addedNames.push(getItemDisplayName(sentItem ?? null, sent));
+    else if (sentItem === undefined) lacks.push(getItemDisplayName(liveItem, live));
     else {
       if (isMap(liveItem) && isMap(sentItem) && listMissingKeys(liveItem, sentItem).length > 0)
-        reducedItems.push({ name: getItemDisplayName(liveItem), live: liveItem, sent: sentItem });
+        reducedItems.push({ name: getItemDisplayName(liveItem, live), live: liveItem, sent: sentItem });
       for (const item of listChangesInItem(liveItem, sentItem)) {
         ({ lacks, addedNames, changeDescriptions })[item.change].push(item.name);
         nestedItems.set(item.name, item);

@@ -1,23 +1,54 @@
 /** Names list items and hunks for messages: the route, the peer, the line. */
 
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import type { ValueMap } from "../../fieldpath/value.ts";
-import { isCollection, isList, isMap, listScalars, type Value } from "../../fieldpath/value.ts";
+import type { ValueList, ValueMap } from "../../fieldpath/value.ts";
+import { isCollection, isList, isMap, listScalars, stringAt, type Value } from "../../fieldpath/value.ts";
 import type { Hunk } from "../../hunks/hunks.ts";
 import { findIdentity, listIdentityValues } from "../../hunks/itemIdentity.ts";
+import { lowerFirst } from "../../util/text.ts";
 import { shortenDifferingValues } from "./differingText.ts";
 import { formatShortValue, maxItemNameLength } from "./words.ts";
 
 const maxNameLength = 40;
 
-/** A list item's display name: its name or key, a rule's subject, or else its first value, a nested one last. */
-export function getItemDisplayName(item: Value): string {
+/**
+ * A list item's display name: its name or key, a rule's subject, or else its first value, a nested one last. If one of
+ * `siblings` has the same name, a value that tells them apart is added.
+ */
+export function getItemDisplayName(item: Value, siblings: ValueList = []): string {
+  const name = nameItemAlone(item);
+  const namesakes =
+    siblings.length > maxComparedSiblings || !isMap(item)
+      ? []
+      : siblings.filter((other) => other !== item && nameItemAlone(other) === name);
+  if (namesakes.length === 0) return name;
+  const taken = new Set<Value>(namesakes.flatMap(listScalars));
+  const own = [...listIdentityValues(item).map(({ value }) => value), ...listScalars(item)].filter(
+    (value) => !taken.has(value),
+  );
+  const mark = own.find((value) => typeof value === "string") ?? own[0];
+  if (mark === undefined) return name;
+  return findIdentity(item) === undefined ? nameItemAlone(mark) : `${name} ${nameItemAlone(mark)}`;
+}
+
+/** Each changed item is compared with all others. */
+const maxComparedSiblings = 50;
+
+/** The name in the member of a union that its `type` selects, such as the `resource` of an HPA's metric. */
+function findUnionMemberName(item: ValueMap): string | undefined {
+  const member = item.get(lowerFirst(stringAt(item, "type") ?? ""));
+  return stringAt(member, "name") ?? stringAt(member, "metric", "name");
+}
+
+function nameItemAlone(item: Value): string {
   const identity = isMap(item) ? findIdentity(item) : undefined;
+  const memberName = isMap(item) && identity?.key === "type" ? findUnionMemberName(item) : undefined;
   const subject = isMap(item) ? (identity === undefined ? selectOwnValues(item) : item.get(identity.key)) : item;
   const name =
-    isList(subject) && !subject.some(isCollection)
+    memberName ??
+    (isList(subject) && !subject.some(isCollection)
       ? subject.join(", ")
-      : String(listIdentityValues(subject)[0]?.value ?? listScalars(item)[0] ?? "");
+      : String(listIdentityValues(subject)[0]?.value ?? listScalars(item)[0] ?? ""));
   if (name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name)) return name;
   // Of a long flag, only the value is cut.
   const flagLength = isCollection(item) ? 0 : name.slice(0, maxItemNameLength).indexOf("=") + 1;
@@ -90,7 +121,7 @@ function findLastKey(path: FieldPath): string | undefined {
 
 /** Names a hunk's place in its field, with each list item by its name: "shop.example.com.http.paths./api". */
 export function formatHunkPlace({ path, items }: Pick<Hunk, "path" | "items">): string {
-  const itemNames = items.map(getItemDisplayName);
+  const itemNames = items.map(nameItemAlone);
   return path.map((step) => (step.kind === "field" ? step.name : itemNames.shift())).join(".");
 }
 

@@ -126,7 +126,7 @@ function summarizeParts(snapshot: Snapshot, change: FieldValueChange): Differenc
   // The name of a key deep inside an item says less than that of the item.
   const areNameable = hunks.every(({ kind, path }) => kind === "item" || path.length <= 2);
   if (areNameable && (isLiveOnly || hunks.every(({ live }) => live === undefined))) {
-    const names = joinNames(hunks.map(nameInnermostPart));
+    const names = joinNames(hunks.map((hunk) => nameInnermostPart(change, hunk)));
     const areItems = hunks.every(({ kind }) => kind === "item");
     return {
       ...summary,
@@ -135,7 +135,9 @@ function summarizeParts(snapshot: Snapshot, change: FieldValueChange): Differenc
       isWhole: names !== undefined && hunks.length === allHunks.length && hunks.every(isOutermostItem),
     };
   }
-  const outerParts = new Map(hunks.filter(({ path }) => path.length > 0).map(identifyOutermostPart));
+  const outerParts = new Map(
+    hunks.filter(({ path }) => path.length > 0).map((hunk) => identifyOutermostPart(change, hunk)),
+  );
   const [onlyName] = outerParts.size === 1 ? outerParts.values() : [];
   const name = onlyName === undefined ? undefined : joinNames([onlyName]);
   return name === undefined
@@ -169,24 +171,28 @@ function isOutermostItem({ kind, path }: Hunk): boolean {
   return kind === "item" && path.length === 1;
 }
 
-function nameInnermostPart({ path, items }: Hunk): string {
+function nameInnermostPart(change: FieldValueChange, { path, items }: Hunk): string {
   const step = path.at(-1);
   const item = items.at(-1);
-  if (step?.kind !== "field") return nameItem(item ?? null);
-  return item === undefined ? step.name : `[${nameItem(item)}].${step.name}`;
+  if (step?.kind !== "field") return nameItem(change, item ?? null);
+  return item === undefined ? step.name : `[${nameItem(change, item)}].${step.name}`;
 }
 
 /** The key or item of the field that a hunk lies in, and its name. */
-function identifyOutermostPart({ path, items: [item = null], file }: Hunk): readonly [string, string] {
+function identifyOutermostPart(
+  change: FieldValueChange,
+  { path, items: [item = null], file }: Hunk,
+): readonly [string, string] {
   const [step] = path;
   if (step?.kind === "field") return [step.name, step.name];
   // The index of an item that the file lacks is that in the live list.
   const list = file === undefined && path.length === 1 ? "live" : "file";
-  return [`${list} ${step?.kind === "index" && step.index}`, nameItem(item)];
+  return [`${list} ${step?.kind === "index" && step.index}`, nameItem(change, item)];
 }
 
-function nameItem(item: Value): string {
-  return isCollection(item) ? getItemDisplayName(item) : printScalar(item);
+function nameItem({ live, sent }: FieldValueChange, item: Value): string {
+  const siblings = [sent, live].filter(isList).find((list) => list.includes(item));
+  return isCollection(item) ? getItemDisplayName(item, siblings) : printScalar(item);
 }
 
 /** Undefined if the names are too many or too long to read at a glance. */

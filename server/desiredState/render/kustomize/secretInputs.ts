@@ -105,11 +105,21 @@ export function withUnknownSecretValues(rendering: Rendering, inputs: readonly U
     const sources = new Map(
       [...object.sources].filter(([, source]) => !inputs.some(({ standIn }) => standIn.file === source.file)),
     );
-    return { ...object, sources, unknownInputs: [...(object.unknownInputs ?? []), ...unknownInputs] };
+    const value = inputs.reduce(renameStandInKey, object.value);
+    return { ...object, value, sources, unknownInputs: [...(object.unknownInputs ?? []), ...unknownInputs] };
   }
 
   const objects = rendering.objects.filter((object) => !hashedSecrets.has(object)).map(markUnknownFields);
   return addRenderOmissions({ ...rendering, objects }, gaps);
+}
+
+/** A diff shows the key that stands for those of an env file, so it gets a name that says what it is. */
+function renameStandInKey(object: Value, { marker, standIn }: UnreadSecretInput): Value {
+  const data = asMap(valueAt(object, "data"));
+  if (!data.has(marker)) return object;
+  const name = `keys-of-${path.basename(standIn.file).replaceAll(/[^\w.-]/g, "-")}`;
+  const entries = [...data].map(([key, value]) => [key === marker ? name : key, value] as const);
+  return new Map([...asMap(object), ["data", new Map(entries)]]);
 }
 
 function readName(object: Value): string {
