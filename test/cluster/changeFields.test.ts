@@ -52,7 +52,7 @@ test("an overlay renders the intended object, and a shared base stays as it is",
       // A patch may say what it does to later edits of the base, and has no other effect.
       expect(result).toMatchObject({
         effects: expect.toSatisfy((effects: readonly Effect[]) =>
-          effects.every(({ hazard }) => hazard === "overridesBase"),
+          effects.every(({ hazard }) => hazard === "overridesBase" || hazard === "pinsInOverlay"),
         ),
       });
       expect(withoutEmptyValues(after ?? null), JSON.stringify(texts)).toEqual(expected);

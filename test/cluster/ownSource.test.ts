@@ -1,0 +1,161 @@
+/**
+ * A kept change goes into the values or the team's own template, and holds at the next upgrade.
+ *
+ * @module-tag nightly
+ */
+import { describe, expect, test } from "vitest";
+import { createChart, type Files, installProject, patchContainer } from "./chartProject.ts";
+
+const takeTheirs = "resolve --choose-all kubectl-patch=take-theirs --write";
+
+describe("the team's own template", () => {
+  const resources = "          resources:\n            {{- toYaml .Values.resources | nindent 12 }}";
+  const variables = `          env:
+            - name: PORT
+              value: "80"
+            {{- if .Values.isVerbose }}
+            - name: VERBOSE
+              value: "1"
+            {{- end }}
+${resources}`;
+  const chart = createChart("resources: {}\nisVerbose: false\n", { container: variables });
+
+  test.each([
+    ["a field", 'patch deploy/web -p {"spec":{"minReadySeconds":5}}', "minReadySeconds: 5\n"],
+    ["a field of a container", patchContainer("add", "/workingDir", "/srv"), "workingDir: /srv\n"],
+    [
+      "an item",
+      patchContainer("add", "/env/-", { name: "DEBUG", value: "on" }),
+      'extraEnv:\n- name: DEBUG\n  value: "on"\n',
+    ],
+  ])("reads %s from a new value of this release", async (_, edit, values) => {
+    const { kubectl, run, read, upgrade, namespace } = await installProject({ chart, isPacked: false });
+    const readSpec = (name: string): Promise<string> => kubectl("get deploy/web -o jsonpath={.spec}", name);
+    await kubectl(edit);
+    const live = await readSpec(namespace);
+    expect(await run(takeTheirs)).toMatchObject({ code: 0 });
+    expect(read("prod.yaml")).toBe(`team: books\n${values}`);
+    await upgrade([], "web", `${namespace}-new`);
+    expect(await readSpec(`${namespace}-new`)).toBe(live);
+  });
+
+  test("reads a literal of a loop from the entry, and lets 0 through", async () => {
+    const template = `{{- range .Values.queues }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .name }}
+data:
+  level: {{ .level }}
+  retries: "1" # per message
+{{- end }}
+`;
+    const printValues = (line: string): string =>
+      `queues:\n  - name: mail\n    level: info\n  - name: print\n    level: warn\n${line}`;
+    const { kubectl, run, read, write, upgrade } = await installProject({
+      chart: { "templates/queues.yaml": template },
+      values: printValues(""),
+      isPacked: false,
+    });
+    const readRetries = (): Promise<string> => kubectl("get configmap mail print -o jsonpath={..data.retries}");
+    await kubectl('patch configmap/print -p {"data":{"retries":"3"}}');
+    expect(await run(takeTheirs)).toMatchObject({ code: 0 });
+    expect(read("web/templates/queues.yaml")).toBe(template.replace('"1"', '{{ dig "retries" "1" . | quote }}'));
+    expect(read("prod.yaml")).toBe(printValues('    retries: "3"\n'));
+    write("prod.yaml", printValues("    retries: 0\n"));
+    await upgrade(["--force-conflicts"]);
+    expect(await readRetries()).toBe("1 0");
+  });
+
+  test("takes changed and new lines of a text beside its actions", async () => {
+    const printTemplate = (lines: string): string =>
+      `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: proxy\ndata:\n  proxy.conf: |\n    owner {{ .Values.team }};\n${lines}  mode: plain\n`;
+    const { kubectl, run, read } = await installProject({
+      chart: { "templates/proxy.yaml": printTemplate("    timeout 30s;\n") },
+      isPacked: false,
+    });
+    await kubectl(patchText("proxy", "proxy.conf", "owner books;\ntimeout 90s;\ngzip on;\n"));
+    expect(await run(takeTheirs)).toMatchObject({ code: 0 });
+    expect(read("web/templates/proxy.yaml")).toBe(printTemplate("    timeout 90s;\n    gzip on;\n"));
+  });
+});
+
+/** The project's `kubectl` splits its line at spaces. */
+function patchText(name: string, key: string, text: string): string {
+  return `patch configmap/${name} -p ${JSON.stringify({ data: { [key]: text } }).replaceAll(" ", "\\u0020")}`;
+}
+
+describe("a text from structured values", () => {
+  const printChart = (defaults: string, lines: string): Files => ({
+    "values.yaml": defaults,
+    "templates/app.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: app\ndata:\n  app.conf: |\n${lines}\n`,
+  });
+  const asYaml = "    {{- toYaml .Values.config | nindent 4 }}";
+  const asIni = `    {{- range $section, $entries := .Values.config }}
+    [{{ $section }}]
+    {{- range $key, $value := $entries }}
+    {{ $key }} = {{ $value }}
+    {{- end }}
+    {{- end }}`;
+
+  test.each([
+    {
+      name: "an item and a scalar",
+      chart: printChart("config: {}\n", asYaml),
+      values: "config:\n  timeout: 3s\n  routes:\n    - match: /api\n",
+      live: "routes:\n- match: /slow\n- match: /api\ntimeout: 12s\n",
+      edited: "config:\n  timeout: 12s\n  routes:\n    - match: /slow\n    - match: /api\n",
+    },
+    {
+      name: "a removed default, and a key in another place than the chart prints it",
+      chart: printChart("config:\n  cache: true\n  port: 80\n", asYaml),
+      values: "team: books\n",
+      live: "port: 80\nlimit: 5\n",
+      edited: "team: books\nconfig:\n  cache: null\n  limit: 5\n",
+      printed: "limit: 5\nport: 80\n",
+    },
+    {
+      name: "a new section",
+      chart: printChart("config:\n  database:\n    pool: 10\n", asIni),
+      values: "team: books\n",
+      live: "[database]\npool = 40\n[log.file]\nenabled = true\n",
+      edited: "team: books\nconfig:\n  database:\n    pool: 40\n  log.file:\n    enabled: true\n",
+    },
+    {
+      name: "parts from two values",
+      chart: printChart(
+        "limits:\n  rate: 1\npeers: [a]\n",
+        "    limits:\n      {{- toYaml .Values.limits | nindent 6 }}\n    peers:\n    {{- toYaml .Values.peers | nindent 4 }}",
+      ),
+      values: "team: books\n",
+      live: "limits:\n  burst: 9\n  rate: 1\npeers:\n- a\n- b\n",
+      edited: "team: books\nlimits:\n  burst: 9\npeers:\n- a\n- b\n",
+    },
+    {
+      name: "a table of TOML",
+      chart: printChart("config:\n  server:\n    host: a\n", "    {{- toToml .Values.config | nindent 4 }}"),
+      values: "team: books\n",
+      live: '[server]\n  host = "a"\n  [server.tls]\n    mode = "strict"\n',
+      edited: "team: books\nconfig:\n  server:\n    tls:\n      mode: strict\n",
+    },
+  ])("takes $name", async ({ chart, values, live, edited, printed = live }) => {
+    const { kubectl, run, read, upgrade } = await installProject({ chart, values });
+    await kubectl(patchText("app", "app.conf", live));
+    const { code, stdout } = await run(takeTheirs);
+    expect([code, read("prod.yaml")], stdout).toEqual([0, edited]);
+    expect(stdout.includes("--force-conflicts")).toBe(printed !== live);
+    await upgrade(printed === live ? [] : ["--force-conflicts"]);
+    expect((await kubectl("get configmap/app -o jsonpath={.data.*}")).trim()).toBe(printed.trim());
+  });
+});
+
+test("a vendor's post-renderer is in the menu only for want of a lighter choice", async () => {
+  const chart = createChart("folder: /a\n", { container: "          workingDir: {{ .Values.folder }}" });
+  const { kubectl, run } = await installProject({ chart });
+  await kubectl(patchContainer("replace", "/workingDir", "/b"));
+  const { stdout } = await run("resolve");
+  expect(stdout).toContain("[take-theirs]");
+  expect(stdout).not.toContain("post-renderer");
+  expect((await run("resolve --choose workingDir=remove")).stdout).toContain("+++ web-prod-post-renderer/patches.yaml");
+});
