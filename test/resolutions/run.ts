@@ -2,6 +2,7 @@
  * `npm run test:resolutions`: carries out each resolution of generated histories with the real tools. README.md
  * has the options.
  */
+
 import { cpSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import { createSemaphore } from "../../server/io/async/semaphore.ts";
 import type { Programs } from "../controllers/model.ts";
 import { programsVariable, rerunOnLoopback } from "../controllers/processes.ts";
 import { readCase, shrink, toSignature, writeCase } from "./cases.ts";
+import { playFolders } from "./folders/run.ts";
 import { cells } from "./generate/catalog.ts";
 import { drawHistory, withRandomNames } from "./generate/history.ts";
 import { drawHunkHistory } from "./generate/hunkHistory.ts";
@@ -28,6 +30,8 @@ const { values: options, positionals } = parseArgs({
     tool: { type: "string", multiple: true, default: [] },
     subject: { type: "string", multiple: true, default: [] },
     scenario: { type: "string", multiple: true, default: [] },
+    folder: { type: "string", multiple: true, default: [] },
+    rounds: { type: "string", default: "5" },
     shrink: { type: "string" },
     out: { type: "string", default: join(tmpdir(), "field-ownership-resolutions") },
     "random-names": { type: "boolean", default: false },
@@ -52,6 +56,7 @@ function parseTool(name: string): ToolName {
 function listHistories(): readonly History[] {
   if (options.replay !== positionals.length > 0)
     throw new Error("--replay takes the folders of cases, and nothing else takes paths");
+  if (options.folder.length > 0) return [];
   if (options.replay) return positionals.map(readCase);
   const chosenTools = options.tool.map(parseTool);
   const first = parseCount("seed", options.seed);
@@ -120,6 +125,8 @@ function playAll(programs: Programs): Promise<number> {
     availableParallelism() * (controllerTools.some((tool) => tools.includes(tool)) ? 4 : 2),
   );
   return withStage(tools, programs, async (stage) => {
+    if (options.folder.length > 0)
+      return playFolders(stage, options.folder, parseCount("seed", options.seed), parseCount("rounds", options.rounds));
     const start = performance.now();
     const play = (history: History): Promise<PlayedHistory> =>
       slots.run(() => (history.scenarios === undefined ? playHistory : playFindings)(stage, history));

@@ -1,7 +1,9 @@
 /** Runs the product's command line in this process. */
+
 import { runCommandLine } from "../../../server/cli/run.ts";
 import { createSemaphore } from "../../../server/io/async/semaphore.ts";
 import type { ProgramResult } from "../../cluster/runProgram.ts";
+import type { Stage } from "./site.ts";
 import { type Site, toEnvironment } from "./site.ts";
 
 /** A run of the command line remembers the disk's answers for the whole process, so runs take turns. */
@@ -15,7 +17,7 @@ export function runProduct(
   command: "check" | "resolve",
   flags: readonly string[] = [],
 ): Promise<ProgramResult> {
-  const { cluster, connection } = site.stage;
+  const { cluster } = site.stage;
   // An option that switches kubectl to server-side apply replaces the site's method and its field manager.
   const isReplaced = (argument: string): boolean =>
     flags.includes("--server-side") &&
@@ -28,12 +30,21 @@ export function runProduct(
     "-o",
     "json",
   ];
+  return runInProcess(site.stage, site.folder, toEnvironment(site), args);
+}
+
+export function runInProcess(
+  { connection }: Stage,
+  cwd: string,
+  variables: Record<string, string>,
+  args: readonly string[],
+): Promise<ProgramResult> {
   return turns.run(async () => {
     const stdout: string[] = [];
     const stderr: string[] = [];
     const code = await runCommandLine(args, {
-      cwd: site.folder,
-      variables: toEnvironment(site),
+      cwd,
+      variables,
       isStdoutTerminal: false,
       stdout: (text) => stdout.push(text),
       stderr: (text) => stderr.push(text),

@@ -48,7 +48,9 @@ function editFile(
 
 /** Whether the choice has said that the sources no longer decide the list around its field, or conflict there. */
 function announcesOverride({ resolution }: Choice, { place }: Cell): boolean {
-  return resolution.overridesBase === true || (place.isAtomic && resolution.laterEdit !== "arrives");
+  if (place.isAtomic) return resolution.overridesBase === true || resolution.laterEdit !== "arrives";
+  // The override of a single value lets its neighbours through, unless it goes by position.
+  return resolution.overridesBase === true && JSON.stringify(resolution.steps).includes("op: test");
 }
 
 function editNeighbours(site: Site, cell: Cell, live: readonly Manifest[]): readonly SourceEdit[] {
