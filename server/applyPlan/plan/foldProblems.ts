@@ -90,26 +90,26 @@ function foldDeletions(
   plan: Plan,
   output: Output,
 ): ObjectFinding<PlanFinding> {
-  const peers = others.filter((other) => losesData(other) === losesData(first));
-  const lostObjects = listLostObjects(plans, [first, ...peers]);
-  const furtherNames = listFurtherNames(
-    plans,
-    first,
-    peers.filter(({ code }) => losesData(first) || code === removesObject.code),
-  );
-  const sentence = losesData(first)
-    ? `The data of ${furtherNames} ${peers.every(isCertainLoss) ? "is" : "may be"} lost too`
-    : `It ${chooseDeletionVerb(peers)} ${furtherNames}`;
-  const sentences = furtherNames === "" ? [] : [sentence];
   // The finding of another unit or rule has a cause of its own, and its command may be for another cluster. That of a
   // deployer object says why the others go.
   const ownFindings = new Set(plan.objects.flatMap(({ removal, findings }) => (removal?.cascades ? [] : findings)));
   const isAlike = (other: ObjectFinding<PlanFinding>): boolean => other.code === first.code && ownFindings.has(other);
+  const peers = others.filter((other) => losesData(other) === losesData(first));
+  const joined = [first, ...peers.filter((other) => isAlike(other) && hasSameReason(first, other))];
+  // The terminal prints related information, which names the others.
+  const further = peers.filter((other) =>
+    output === "terminal" ? isAlike(other) : losesData(other) || other.code === removesObject.code,
+  );
+  const furtherNames = listFurtherNames(plans, joined, further);
+  const sentence = losesData(first)
+    ? `The data of ${furtherNames} ${further.every(isCertainLoss) ? "is" : "may be"} lost too`
+    : `It ${chooseDeletionVerb(further)} ${furtherNames}`;
+  const sentences = furtherNames === "" ? [] : [sentence];
   const isSummarized = (other: ObjectFinding<PlanFinding>): boolean =>
     isAlike(other) || (output === "editor" && losesData(first));
   // The terminal lists these among the plan's deletions.
   const harmless = output === "terminal" ? [] : others.filter((other) => !peers.includes(other) && isSummarized(other));
-  const harmlessNames = listFurtherNames(plans, first, harmless);
+  const harmlessNames = listFurtherNames(plans, joined, harmless);
   const related = [
     ...first.related,
     ...others.filter((other) => !isSummarized(other)).map((other) => toRelated(first, other, plan)),
@@ -118,10 +118,15 @@ function foldDeletions(
       : [{ file: first.file, range: first.range, message: `it ${chooseDeletionVerb(harmless)} ${harmlessNames}` }]),
   ];
   const alike = [first, ...others.filter(isAlike)];
+  const subjects = formatList(
+    joined.flatMap(({ deletionParts }) => deletionParts?.subject ?? []),
+    maxNamedDeletions,
+  );
   const statement = {
+    ...(joined.length > 1 && { detail: `delete ${subjects}: ${first.deletionParts?.reasonForSeveral}` }),
     notes: [...(first.notes ?? []), ...sentences],
     ...(losesData(first) && { warnings: [...(first.warnings ?? []), ...sentences] }),
-    lostObjects,
+    lostObjects: listLostObjects(plans, [first, ...peers]),
     ...(first.code === removesObject.code && {
       command: joinKeepCommands(alike.flatMap(({ command }) => command ?? [])),
     }),
@@ -130,10 +135,19 @@ function foldDeletions(
   return { ...rewordFinding(first, statement), related, ...(acceptingEntries.length > 0 && { acceptingEntries }) };
 }
 
-/** Names the objects that `others` delete, and `first` does not. */
-function listFurtherNames(plans: readonly Plan[], first: PlanFinding, others: readonly PlanFinding[]): string {
-  const named = new Set(listLostObjects(plans, [first]).map(formatObjectKey));
-  const names = listLostObjects(plans, [first, ...others]).map(formatObjectKey);
+function hasSameReason({ verdict, deletionParts }: PlanFinding, other: PlanFinding): boolean {
+  const reason = deletionParts?.reasonForSeveral;
+  return reason !== undefined && reason === other.deletionParts?.reasonForSeveral && verdict === other.verdict;
+}
+
+/** Names the objects that `others` delete, and that the findings of the headline do not. */
+function listFurtherNames(
+  plans: readonly Plan[],
+  joined: readonly PlanFinding[],
+  others: readonly PlanFinding[],
+): string {
+  const named = new Set(listLostObjects(plans, joined).map(formatObjectKey));
+  const names = listLostObjects(plans, [...joined, ...others]).map(formatObjectKey);
   return formatList(
     names.filter((name) => !named.has(name)),
     maxNamedDeletions,

@@ -49,7 +49,7 @@ export function adviseOnAcceptingLosses(
     return [{ sentence: "If the loss is meant, pass --fail-on error", lines: [] }];
   return [...groupBy(entries, ({ file }) => file)].map(([file, group]) => {
     const lines = [...new Set(group.map(printEntry))];
-    const [condition, line] = lines.length === 1 ? ["the loss", "this line"] : ["a loss", "its line"];
+    const [condition, line] = lines.length === 1 ? ["the loss", "this line"] : ["a loss", "only that object's line"];
     const step = group[0].isNewFile
       ? `create ${getFileName(file)} with "paths:", and add ${line} below that`
       : `add ${line} to "paths:" in ${getFileName(file)}`;

@@ -124,6 +124,8 @@ export interface FindingStatement {
    * object, and a reinstall on its HelmRelease. A finding about data loss lists only the objects that hold data.
    */
   readonly lostObjects?: readonly ObjectName[] | undefined;
+  /** The parts of a deletion's `detail`, from which one sentence for several with the same reason is made. */
+  readonly deletionParts?: Readonly<Record<"subject" | "reasonForSeveral", string>> | undefined;
   /** The losses that the user has accepted. While others remain, these are not among `lostObjects`. */
   readonly acceptedLosses?: readonly AcceptedLoss[] | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
@@ -382,7 +384,7 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
 /**
  * Replaces parts of a finding's statement and composes its message again. Overriding `advice` also clears what
  * belongs to the old advice: its `warnings`, `guide`, `command`, `adviceWithoutForce`, `applyWarning` and
- * `isFromResolutions`. Overriding `detail` clears `briefDetail`.
+ * `isFromResolutions`. Overriding `detail` clears `briefDetail` and `deletionParts`.
  */
 export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
   return {
@@ -396,7 +398,7 @@ export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<
       applyWarning: undefined,
       isFromResolutions: undefined,
     }),
-    ...("detail" in overrides && { briefDetail: undefined }),
+    ...("detail" in overrides && { briefDetail: undefined, deletionParts: undefined }),
     ...overrides,
     message: composeFindingMessage({ ...finding, ...overrides }),
   };

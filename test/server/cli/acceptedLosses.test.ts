@@ -82,6 +82,12 @@ test.each([
   expect([code, stdout.split("\n").at(-2)]).toEqual([1, "Data loss: PVC shop/scratch."]);
 });
 
+test("the headline and the last line name each lost claim", async () => {
+  const { stdout } = await check(createHistory(base, { ...dropsScratch, "shop/uploads.yaml": undefined }));
+  expect(stdout).toMatch(/^! Data loss: .*shop\/scratch.* and .*shop\/uploads.*: they are no longer part of/m);
+  expect(stdout.split("\n").at(-2)).toBe("Data loss: PVC shop/scratch and PVC shop/uploads.");
+});
+
 test("the new name of a renamed claim accepts nothing", async () => {
   const change = { "shop/uploads.yaml": claim("upload"), ...ignoring("object: PVC shop/upload") };
   expect((await check(createHistory(base, change))).code).toBe(1);
@@ -139,7 +145,7 @@ test("several deletions without data are named once, and get no advice", async (
   const lines = stdout.split("\n").filter((line) => /first|second|keep/.test(line));
   expect([code, lines]).toEqual([
     0,
-    [expect.stringContaining("delete ConfigMap shop/first"), "    It also deletes ConfigMap shop/second"],
+    [expect.stringContaining("delete ConfigMap shop/first and ConfigMap shop/second: they are no longer part of")],
   ]);
 });
 

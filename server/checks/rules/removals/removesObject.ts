@@ -91,7 +91,14 @@ export const removesObject: Rule = {
     // Do not offer the command that keeps the old object, because the renamed object would still start without the old
     // object's data.
     const detail = `${finding.detail}, and ${abandonedClaims.consequence}`;
-    report({ ...finding, verdict: "losesData", detail, advice: abandonedClaims.advice, command: undefined });
+    report({
+      ...finding,
+      verdict: "losesData",
+      detail,
+      deletionParts: undefined,
+      advice: abandonedClaims.advice,
+      command: undefined,
+    });
   },
 };
 
@@ -134,8 +141,9 @@ export function describeDeletions(
   if (first === undefined) return { path, ...describeKeptObjects(rows) };
   const { outcome } = first;
   const names = formatList(deletedRows.map(describeDeletedObject));
-  const deletion = `delete ${names}: ${explainDeletion(deletedRows.find(({ cause }) => !cause) ?? first, deletedRows.length)}`;
   const condition = "condition" in outcome ? outcome.condition : undefined;
+  const explain = (count: number): string =>
+    [explainDeletion(deletedRows.find(({ cause }) => !cause) ?? first, count), condition].filter(Boolean).join(". ");
   // The claims of an unknown chart have no names.
   const lostObjects = (deletionLosesData(first) ? deletedRows.filter(deletionLosesData) : deletedRows)
     .filter(({ key }) => key.name !== "")
@@ -152,7 +160,8 @@ export function describeDeletions(
     ...(lostObjects.length > 0 && { lostObjects }),
     ...(acceptedLosses.length > 0 && { acceptedLosses }),
     ...chooseVerdict(first),
-    detail: condition === undefined ? deletion : `${deletion}. ${condition}`,
+    detail: `delete ${names}: ${explain(deletedRows.length)}`,
+    ...(first.subject === undefined && { deletionParts: { subject: names, reasonForSeveral: explain(2) } }),
     advice: outcome.kind === "unknown" ? adviseOnDoubt(outcome) : keptRows[0] && adviseOnKeepingObject(keptRows[0]),
     command: joinKeepCommands(commands),
   };
@@ -176,10 +185,11 @@ function describeKeptObjects(rows: readonly DeletionRow[]): FindingStatement & P
   };
 }
 
-function explainDeletion({ cause, unit = "the apply", outcome }: DeletionRow, count: number): string {
+function explainDeletion({ cause, owner, unit = "the apply", outcome }: DeletionRow, count: number): string {
+  if (owner !== undefined && count > 1) return `they go with ${formatObjectKey(owner)}`;
   if (cause !== undefined) return cause;
   return outcome.kind === "unknown"
-    ? `what was rendered of ${unit} lacks it`
+    ? `what was rendered of ${unit} lacks ${pluralize(count, "it", "them")}`
     : `${pluralize(count, "it is", "they are")} no longer part of ${unit}`;
 }
 
@@ -237,9 +247,10 @@ function adviseOnDoubt({ gap: { cause, nextStep } }: DeletionDoubt): string {
 function adviseOnKeepingObject(row: DeletionRow): string | undefined {
   const { tool, keepAnnotation, keepsManualAnnotation, preventPruneAdvice } = row;
   if (preventPruneAdvice !== undefined || keepAnnotation === undefined) return preventPruneAdvice;
-  return keepsManualAnnotation
-    ? `To keep it, first annotate the live object with "${keepAnnotation}". The upgrade then leaves it behind, outside the release`
-    : `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it. ${tool} then no longer updates it`;
+  const annotating = keepsManualAnnotation
+    ? `To keep an object outside the release, first annotate the live one with "${keepAnnotation}"`
+    : `To keep an object without its file: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`;
+  return `If this is a mistake, undo it. ${annotating}`;
 }
 
 function planKeepingPrunedObject(row: DeletionRow, source: LiveSource): AdvisedCommand | undefined {

@@ -137,7 +137,7 @@ const suspension: Protection = {
 };
 
 const preventUninstallAdvice =
-  "To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. The whole release stays installed, without Flux";
+  "To keep the release without Flux: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it";
 
 function getPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
   const policy = { tool: "Flux", unit: describeController(config.controller), ...readHelmResourcePolicy(live) };

@@ -38,7 +38,7 @@ export const helmCliDeployer: Deployer = {
   getPrunePolicy({ release, upgradeFlags }, live) {
     const policy = { tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readHelmResourcePolicy(live) };
     if (!upgradeFlags?.uninstalls) return { ...policy, ...describeLossForAdopter(release, live) };
-    const advice = `To keep it: undo this, add "${policy.keepAnnotation}" to its template, sync, then uninstall`;
+    const advice = `To keep an object without the release: undo this, add "${policy.keepAnnotation}" to its template, sync, then uninstall`;
     return toUninstallPolicy(policy, live, `helmfile uninstalls ${policy.unit}`, advice);
   },
   migrationAdvice: {

@@ -156,9 +156,9 @@ describe("a change", () => {
           > 55 |   level: info
                |   ^^^^^^^^^^^
           a document was removed next to this line
-          To keep it: undo this, annotate it with "kustomize.toolkit.fluxcd.io/prune:
-          disabled", let Flux apply that, then remove it. Flux then no longer updates
-          it
+          If this is a mistake, undo it. To keep an object without its file: undo
+          this, annotate it with "kustomize.toolkit.fluxcd.io/prune: disabled", let
+          Flux apply that, then remove it
           If the loss is meant, create .field-ownership.yaml with "paths:", and add
           this line below that:
             - {path: app/**, ignores: [{code: removes-object, object: PersistentVolumeClaim shop/data, reason: no longer needed}]}

@@ -160,7 +160,7 @@ test("two claims with one cause are both named", async () => {
   );
   expect(view).toMatch(/Data loss: PVC ledger\/ledger-\w+ and 1 more/);
   expect(losses).toMatchObject([
-    { message: expect.stringMatching(/The data of PersistentVolumeClaim ledger\/ledger-\w+ is lost too$/) },
+    { message: expect.stringMatching(/ledger\/ledger-\w+ .*PersistentVolumeClaim ledger\/ledger-\w+/) },
   ]);
 });
 

@@ -21,7 +21,7 @@ export function getSetPrunePolicy(applicationSet: Value): PrunePolicy {
     notPrunedReason: syncPolicy && `its ApplicationSet has applicationsSync: ${syncPolicy}`,
     keepAnnotation: "",
     preventPruneAdvice:
-      "To keep it: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it. The set then deletes no Application, and this one keeps syncing its old source",
+      "To keep the Application without its entry: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it. The set then deletes no Application, and this one keeps syncing its old source",
   };
 }
 

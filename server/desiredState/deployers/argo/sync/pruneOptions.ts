@@ -34,7 +34,7 @@ export function findPruneOption(config: DeployerConfig, live: Value | undefined)
  * The advice for keeping an object. `Prune=false` alone is not enough: the Application would stay OutOfSync, and
  * deleting the Application would still delete the object.
  */
-const keepAdvice = `To keep it: undo this, annotate it with "${syncOptionsKey}: Prune=false,Delete=false" and "${compareOptionsKey}: IgnoreExtraneous", let Argo CD apply that, then remove it`;
+const keepAdvice = `If this is a mistake, undo it. To keep an object without its file: undo this, annotate it with "${syncOptionsKey}: Prune=false,Delete=false" and "${compareOptionsKey}: IgnoreExtraneous", let Argo CD apply that, then remove it`;
 
 export const argoProtection: Protection = {
   target: "object",
