@@ -46,6 +46,8 @@ export interface History {
   readonly traits: readonly Trait[];
   /** What a history of `--hunks` was drawn to contain. */
   readonly scenarios?: readonly ScenarioName[];
+  /** Set for a history of `--credentials`. */
+  readonly hasCredentials?: true;
 }
 
 export const scenarioNames = [
@@ -128,6 +130,8 @@ export interface Field {
   readonly fields?: readonly string[];
   readonly code: string;
   readonly changedBy: Author;
+  readonly managers?: readonly { readonly manager: string }[];
+  readonly chosen?: Intent | null;
   readonly resolutions: readonly Resolution[];
 }
 
@@ -187,6 +191,8 @@ export type FailureKind =
   | "unreported-refusal"
   | "wrong-recommendation"
   | "wrong-author"
+  | "partial-write"
+  | "unnamed-credential"
   | "secret-shown"
   | "resolve-fails"
   | "not-played";

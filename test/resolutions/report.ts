@@ -93,6 +93,24 @@ export function describeClaims(played: readonly PlayedHistory[]): string {
   ].join("\n");
 }
 
+function countRemarksIn(played: readonly PlayedHistory[], wanted: Remark): number {
+  return played.flatMap(({ remarks }) => remarks).filter((remark) => remark === wanted).length;
+}
+
+/** The figures of `--credentials`. */
+export function describeWholeChanges(played: readonly PlayedHistory[]): string {
+  return [
+    `Histories: ${played.length}`,
+    `Choices that hold: ${describeHolding(played)}`,
+    ...describeGroups(played, ({ history }) => history.tool, describeHolding),
+    `Merges that were compared with git merge-file: ${countRemarksIn(played, "merge-judged")}`,
+    `Histories in which a named choice wrote their credential: ${countRemarksIn(played, "credential-written")}`,
+    `Applies that were refused after a skipped step: ${countRemarksIn(played, "refused-after-skip")}`,
+    `Histories with a field that stayed open: ${countRemarksIn(played, "refused-combination")}`,
+    ...describeFailures(played),
+  ].join("\n");
+}
+
 export function describeFigures(played: readonly PlayedHistory[]): string {
   const failures = played.flatMap((one) => one.failures);
   const fields = played.flatMap((one) => one.fields);
@@ -100,8 +118,7 @@ export function describeFigures(played: readonly PlayedHistory[]): string {
   const withAnswerOffered = decided.filter(({ intents, offered }) =>
     offered.some((intent) => intents?.includes(intent)),
   );
-  const countRemarks = (wanted: Remark): number =>
-    played.flatMap(({ remarks }) => remarks).filter((remark) => remark === wanted).length;
+  const countRemarks = (wanted: Remark): number => countRemarksIn(played, wanted);
   return [
     `Histories: ${played.length}, of which ${played.filter((one) => one.fields.length > 0).length} have ${fields.length} contested fields`,
     `Unannounced differences: ${failures.filter(({ kind }) => kind.startsWith("unannounced")).length}`,

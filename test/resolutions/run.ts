@@ -13,14 +13,16 @@ import { programsVariable, rerunOnLoopback } from "../controllers/processes.ts";
 import { readCase, shrink, toSignature, writeCase } from "./cases.ts";
 import { playFolders } from "./folders/run.ts";
 import { cells } from "./generate/catalog.ts";
+import { drawCredentialHistory } from "./generate/credentialHistory.ts";
 import { drawHistory, withRandomNames } from "./generate/history.ts";
 import { drawHunkHistory } from "./generate/hunkHistory.ts";
 import { listSubjects } from "./generate/manifests.ts";
 import { controllerTools, type History, libraryTools, scenarioNames, type ToolName } from "./model.ts";
+import { playCredentials } from "./play/credentials.ts";
 import { playFindings } from "./play/findings.ts";
 import { type PlayedHistory, playHistory } from "./play/history.ts";
 import { findPrograms, withStage } from "./play/stage.ts";
-import { describeCase, describeClaims, describeFigures, listUnadvisedFields } from "./report.ts";
+import { describeCase, describeClaims, describeFigures, describeWholeChanges, listUnadvisedFields } from "./report.ts";
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -36,6 +38,7 @@ const { values: options, positionals } = parseArgs({
     out: { type: "string", default: join(tmpdir(), "field-ownership-resolutions") },
     "random-names": { type: "boolean", default: false },
     hunks: { type: "boolean", default: false },
+    credentials: { type: "boolean", default: false },
     replay: { type: "boolean", default: false },
   },
 });
@@ -74,23 +77,34 @@ function listHistories(): readonly History[] {
       options.subject,
       listSubjects(history).map(({ name }) => name),
     ) && hasAny(options.scenario, history.scenarios ?? []);
-  const draw = options.hunks ? drawHunkHistory : drawHistory;
+  const draw = options.credentials ? drawCredentialHistory : options.hunks ? drawHunkHistory : drawHistory;
   const drawn = seeds.map((seed) => draw(seed, chosenTools[seed % chosenTools.length])).filter(isWanted);
   return options["random-names"] ? drawn.map(withRandomNames) : drawn;
 }
 
 const histories = listHistories();
 const tools = [...new Set(histories.map(({ tool }) => tool))];
-const defaultShrinkLimit = options.hunks ? 0 : Number.POSITIVE_INFINITY;
+const defaultShrinkLimit = options.hunks || options.credentials ? 0 : Number.POSITIVE_INFINITY;
 const shrinkLimit = options.shrink === undefined ? defaultShrinkLimit : parseCount("shrink", options.shrink);
 if (tools.includes("flux") && tools.includes("kustomize-controller"))
   throw new Error("kustomize-controller would also deploy the histories of flux: play them in separate runs");
 
+interface Mode {
+  readonly play: typeof playHistory;
+  readonly describe: typeof describeFigures;
+  readonly folderSuffix: string;
+}
+
+function findMode(history: History | undefined): Mode {
+  if (history?.hasCredentials)
+    return { play: playCredentials, describe: describeWholeChanges, folderSuffix: "-credentials" };
+  return history?.scenarios === undefined
+    ? { play: playHistory, describe: describeFigures, folderSuffix: "" }
+    : { play: playFindings, describe: describeClaims, folderSuffix: "-hunks" };
+}
+
 function toFolder({ history }: PlayedHistory, suffix = ""): string {
-  return join(
-    options.out,
-    `${history.tool}-${history.seed}${history.scenarios === undefined ? "" : "-hunks"}${suffix}`,
-  );
+  return join(options.out, `${history.tool}-${history.seed}${findMode(history).folderSuffix}${suffix}`);
 }
 
 /** Shrinks the first case of each kind of failure before any second one. */
@@ -128,8 +142,7 @@ function playAll(programs: Programs): Promise<number> {
     if (options.folder.length > 0)
       return playFolders(stage, options.folder, parseCount("seed", options.seed), parseCount("rounds", options.rounds));
     const start = performance.now();
-    const play = (history: History): Promise<PlayedHistory> =>
-      slots.run(() => (history.scenarios === undefined ? playHistory : playFindings)(stage, history));
+    const play = (history: History): Promise<PlayedHistory> => slots.run(() => findMode(history).play(stage, history));
     const all = await Promise.all(
       histories.map(async (history) => {
         const played = await play(history);
@@ -146,7 +159,7 @@ function playAll(programs: Programs): Promise<number> {
     console.log(`Played in ${Math.round((performance.now() - start) / 1000)} s`);
     const failing = all.filter(({ failures }) => failures.length > 0);
     if (!options.replay) await shrinkCases(failing, play);
-    console.log(all.some(({ observations }) => observations) ? describeClaims(all) : describeFigures(all));
+    console.log(findMode(histories[0]).describe(all));
     if (failing.length > 0) console.log(`The failing cases are in ${options.out}`);
     console.log(`${all.length - failing.length} passed, ${failing.length} failed`);
     return failing.length > 0 ? 1 : 0;

@@ -1,8 +1,9 @@
 /** The cells of all subjects, by name. */
+import { credentialSubjects } from "./credentialSubjects.ts";
 import { hunkSubjects } from "./hunkSubjects.ts";
 import { type Cell, type Place, subjects } from "./subjects.ts";
 
-export const cells: readonly Cell[] = [...subjects, ...hunkSubjects].flatMap((subject) =>
+export const cells: readonly Cell[] = [...subjects, ...hunkSubjects, ...credentialSubjects].flatMap((subject) =>
   Object.entries(subject.places).flatMap(([placeName, { path, isAtomic = false, cells: definitions }]) => {
     const place: Place = { name: `${subject.name}.${placeName}`, subject, path, isAtomic };
     return Object.entries(definitions).map(([name, definition]): Cell => {

@@ -22,11 +22,11 @@ import {
   value,
 } from "./subjects.ts";
 
-function line(start: string): CellDefinition {
+export function line(start: string): CellDefinition {
   return value([{ line: start }], (version) => `${start} ${100 + version}`);
 }
 
-function addedLine(start: string, after: string): CellDefinition {
+export function addedLine(start: string, after: string): CellDefinition {
   return addition([{ line: start, after }], (version) => `${start} ${100 + version}`);
 }
 

@@ -31,14 +31,14 @@ function listReleaseArguments({ id }: Site): readonly string[] {
   return [`--namespace=${id}`, `--values=${valuesFile}`];
 }
 
-export async function renderSources(site: Site): Promise<readonly Manifest[]> {
+export async function renderSources(site: Site, options: readonly string[] = []): Promise<readonly Manifest[]> {
   const { layout } = site.history;
   const source = sourcePaths[layout];
   if (layout === "plain")
     return Object.values(readFolder(join(site.folder, source))).flatMap((text) => parseManifests(String(text)));
   if (layout === "overlay") return parseManifests(await runOrThrow(site, "kubectl", ["kustomize", source]));
   return parseManifests(
-    await runOrThrow(site, "helm", ["template", site.id, `./${source}`, ...listReleaseArguments(site)]),
+    await runOrThrow(site, "helm", ["template", site.id, `./${source}`, ...listReleaseArguments(site), ...options]),
   );
 }
 

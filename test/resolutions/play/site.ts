@@ -37,7 +37,8 @@ export interface Deployer {
   install(site: Site): Promise<string | undefined>;
   /** Deploys the files as they are now, with these options in addition. Returns the tool's error. */
   deploy(site: Site, options: readonly string[]): Promise<string | undefined>;
-  render(site: Site): Promise<readonly Manifest[]>;
+  /** `options` are those of Helm, such as a post-renderer's. */
+  render(site: Site, options?: readonly string[]): Promise<readonly Manifest[]>;
   /**
    * Lists the objects in which the tool keeps its state. Absent for a running controller, whose state cannot be put
    * back.

@@ -22,6 +22,9 @@ export type Remark =
   | "later-edit-judged"
   | "source-edit-judged"
   | "access-judged"
+  | "merge-judged"
+  | "credential-written"
+  | "refused-after-skip"
   | "not-checked";
 
 export interface TrialResult {
