@@ -6,7 +6,7 @@
 import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { findWriteRefusal } from "../resolutions/editGate.ts";
+import { mayWriteWithoutReview } from "../resolutions/editGate.ts";
 import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits } from "../resolutions/simulateEdits.ts";
 import { buildLiveValueEdits } from "../resolutions/writeLiveValue.ts";
 import { findNextRunHarm } from "../rules/commands/harm.ts";
@@ -163,6 +163,6 @@ function toObjectFixes(
 /** Undefined if the proposal writes no value. Empty if the gate refuses one, or the text cannot be edited that way. */
 function buildWriteEdits(snapshot: Snapshot, { writes }: IdentifiedFixProposal): readonly TextEdit[] | undefined {
   if (writes === undefined) return undefined;
-  if (findWriteRefusal(snapshot, writes) !== undefined) return [];
+  if (!mayWriteWithoutReview(snapshot, writes)) return [];
   return buildLiveValueEdits(snapshot, ...writes.map(({ path, value }) => ({ path, live: value }))) ?? [];
 }

@@ -11,6 +11,7 @@ import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findAdmissionChange, mayDifferByAdmission } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { findValueMark, type ValueMark } from "../../../shared/ownership/prediction/valueMarks.ts";
+import { markHiddenWrites } from "./hiddenWrites.ts";
 import type { Dispute, Proposal } from "./model.ts";
 
 const repeatedSecretRefusal = "their change holds the value of a Secret, or one that Helm has stored. Make it by hand";
@@ -22,6 +23,12 @@ export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValue
     if (mark !== undefined) return describeMark(mark);
   }
   return undefined;
+}
+
+/** A quick fix that is no choice has no review in which to ask, so it writes no hidden value either. */
+export function mayWriteWithoutReview(snapshot: Snapshot, writes: readonly FieldValueWrite[]): boolean {
+  const { hiddenPaths } = markHiddenWrites(snapshot, { intent: "take-theirs", writes });
+  return (hiddenPaths ?? findWriteRefusal(snapshot, writes)) === undefined;
 }
 
 /**

@@ -156,6 +156,12 @@ test("a renamed claim template is not restored without its mount", () => {
   expect([fixIds(fixture("new")), fixIds(fixture("old"))]).toEqual([[], ["use-live-value"]]);
 });
 
+test("one click copies no live value that may be a credential", () => {
+  const fixture = (key: string): string =>
+    `\n//- manifest\nkind: ConfigMap\nimmutable: true\ndata:\n  $0${key}: changeme\n//- live\nimmutable: true # @ci\ndata:\n  ${key}: planted-Pw-4711 # @ci\n`;
+  expect([fixIds(fixture("password")), fixIds(fixture("greeting"))]).toEqual([[], ["use-live-value"]]);
+});
+
 describe("while an injected caBundle conflicts", () => {
   const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  namespace: pay\n";
   const owner =
