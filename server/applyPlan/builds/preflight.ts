@@ -100,7 +100,14 @@ export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencie
   const reason = `release ${release.name} may be pending, which fails the upgrade: its Secrets could not be listed`;
   const gap = { kinds: ["Secret"], ...unit.declaredAt };
   if (failure.isUnanswered)
-    return [{ ...gap, cause: "unreachable", reason: `${reason}: ${failure.problem}`, nextStep: "Check it again" }];
+    return [
+      {
+        ...gap,
+        cause: "unreachable",
+        reason: `release ${release.name} could not be read: ${failure.problem}`,
+        nextStep: "Check it again",
+      },
+    ];
   const nextStep = `Have somebody run helm status, or accept this with ${describeScopeFlag("Secret")}`;
   return [{ ...gap, cause: "unlisted-kinds", reason, nextStep }];
 }

@@ -242,6 +242,6 @@ export function listHarms({
   return [
     undoes > 0 ? `undo ${formatCount(undoes, "change")} made in the cluster` : "",
     overwrites > 0 ? `overwrite ${formatCount(overwrites, "value")} of others` : "",
-    notArriving > 0 ? `leave out ${notArriving} of your edits` : "",
+    notArriving > 0 ? `leave ${formatCount(notArriving, "field")} different from your files` : "",
   ].filter(Boolean);
 }

@@ -139,8 +139,12 @@ export function describeField(
       ? toRecordedField(live.live, object.value, path, kind.type)
       : { type: kind.type, path: dataPath };
   const liveValue = valueAtPath(live.live.object, findAtomicAncestor(type, livePath) ?? livePath, type);
-  if (liveValue === undefined)
-    return { lines: effect === undefined ? staleLines : [...staleLines, formatBold(effect)] };
+  if (liveValue === undefined) {
+    const isItemReported = isReported && findings.every((finding) => finding.path.length < path.length);
+    const isNewItem = isItemReported && !wasRemovedInCluster(snapshot, path, findRowsOf(snapshot, [{ path }]));
+    const line = isNewItem ? describeNewListItem(snapshot, live.live, path) : effect && formatBold(effect);
+    return { lines: line === undefined ? staleLines : [...staleLines, line] };
+  }
   const { managedFields } = live.live;
   const ownerContext: OwnerDescriptionContext = {
     ...toOwnerContext(snapshot, live, request),

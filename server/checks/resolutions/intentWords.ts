@@ -304,7 +304,7 @@ const wordsByAction = {
     },
   }),
   "leave: keep in cluster": ({ fields }, dispute, { liveChange }) => ({
-    short: { action: (name) => `${name} stays in the cluster, and out of the file` },
+    short: { action: (name) => `the cluster keeps ${name}, and the file does not` },
     long: {
       effect: liveChange
         ? `Keeps ${fields} in the cluster, by a command`

@@ -1,6 +1,6 @@
 /** Says what the files lose with a field. `removability.ts` says whether it can be removed at all. */
 
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, getFieldName } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isList, isMap } from "../../../shared/fieldpath/value.ts";
 import { hasItemsToKeep } from "../../../shared/ownership/consequences/controllers.ts";
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
@@ -80,6 +80,9 @@ function describeLack(snapshot: Snapshot, path: FieldPath): string {
       ? undefined
       : toStoredManifest(snapshot, withoutManifestFields(snapshot, [path]).object.value, null);
   const value = valueAtPath(created, path, snapshot.kind.type);
+  const parentName = getFieldName(path.at(-2));
+  if (created !== undefined && parentName && valueAtPath(created, path.slice(0, -1), snapshot.kind.type) === undefined)
+    return `a new cluster gets no ${parentName}`;
   if (value === undefined) return "a new cluster gets none";
   const text = formatShortValue(value);
   return isCollection(value) || text.length > maxDefaultLength

@@ -138,7 +138,15 @@ function findObstacle(
   const uncheckedObjects = objects.filter(({ action }) => action === "notChecked");
   for (const object of uncheckedObjects) {
     const text = describeClusterFailure(object);
-    if (text !== undefined) return { icon: "unreachable", text };
+    if (text === undefined) continue;
+    // A user may lack the right to one kind only, which is usually Secrets.
+    const isPartlyReadable = object.live?.state === "denied" && objects.some(({ live }) => live?.state === "live");
+    return {
+      icon: "unreachable",
+      text: isPartlyReadable
+        ? `no access to ${object.object.kind} ${object.object.name} in ${getPlaceName(object)}`
+        : text,
+    };
   }
   for (const { live } of uncheckedObjects) {
     if (live?.state === "untrusted") return { icon: "notConnected", text: "workspace not trusted" };

@@ -174,7 +174,7 @@ export const run: () => Promise<void> = suite({
     // Their rule may allow more access, so the review asks first.
     await showsChosen("ingress", takeTheirs);
     await acceptReview("Save");
-    await shows(treeRow, "3 old problems in cart.yaml");
+    await shows(treeRow, "3 existing problems in cart.yaml");
     await showsStatus(/no change/);
     await hides(badge, "");
     await settle(document);
@@ -211,7 +211,7 @@ export const run: () => Promise<void> = suite({
     await settle(edited);
     await executeCommand("workbench.action.closeAllEditors");
     await writeFile(file, original.replace("cart:1.0.0", "cart:1.0.1"));
-    await shows(treeRow, "Blocked by 3 old problems");
+    await shows(treeRow, "Blocked by 3 existing problems");
     await eventually("the problems", () =>
       assert.deepEqual([listConflicts(file).length, listConflicts("plain/policy.yaml").length], [3, 1]),
     );

@@ -25,7 +25,7 @@ export function planLiveRemoval(snapshot: Snapshot, leftovers: readonly Leftover
     planValueRemoval(snapshot, target, removable, withheld),
   );
   if (step === undefined) return undefined;
-  const purpose = "remove the orphaned fields";
+  const purpose = "remove these fields from the cluster";
   const { kind, policy } = snapshot;
   const objectAfter = getUpToDateLiveObject(step.after.live);
   const getsDefault = step.removed.some(({ path }) => valueAtPath(objectAfter, path, kind.type) !== undefined);

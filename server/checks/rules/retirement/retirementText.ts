@@ -124,7 +124,7 @@ export function composeRetireCommand(entries: readonly Pick<ManagedFieldsEntry, 
 
 function describePurpose(snapshot: Snapshot, retirement: Retirement, { method }: RetirementStep): string {
   const deployerNames = nameRetiredDeployers(snapshot, retirement);
-  if (method === "remove") return "remove the orphaned fields";
+  if (method === "remove") return "remove these fields from the cluster";
   return deployerNames === undefined ? "merge the old entry" : `take over from ${truncate(deployerNames, 28)}`;
 }
 

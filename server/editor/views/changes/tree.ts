@@ -198,7 +198,7 @@ function buildOldProblemsNode(nodes: readonly OwnershipTreeNode[]): readonly Own
   const [uri, otherUri] = new Set(nodes.flatMap(({ source }) => source?.uri ?? []));
   const sentence = describeOldProblems(nodes.length);
   if (uri === undefined || otherUri !== undefined) return createGroup("old", sentence, {}, nodes);
-  const label = `${formatCount(nodes.length, "old problem")} in ${path.basename(decodeURIComponent(uri))}`;
+  const label = `${formatCount(nodes.length, "existing problem")} in ${path.basename(decodeURIComponent(uri))}`;
   return createGroup("old", label, { tooltip: `${sentence} before your changes` }, nodes);
 }
 
@@ -254,8 +254,9 @@ function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCh
   const isPartial = comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed);
   const describeNone = (changes: string): string => `No ${isPartial ? "unpushed " : ""}${changes}`;
   if (plans.length === 0 && openChanges === "") {
-    const description = fileCount === 0 ? "to your files" : `in ${formatCount(fileCount, "changed file")}`;
-    const label = describeNone(fileCount === 0 ? "changes" : "object changes");
+    const description =
+      fileCount === 0 ? "so nothing is compared with the cluster" : `in ${formatCount(fileCount, "changed file")}`;
+    const label = describeNone(fileCount === 0 ? `changes${isPartial ? "" : " in Git"}` : "object changes");
     return createNote("verdict", label, { description, ...(isPartial && { outcome: "notChecked" }) });
   }
   const { outcome, counts } = getVerdict(plans);
@@ -282,7 +283,7 @@ function buildBlockedNode(plan: Plan): readonly OwnershipTreeNode[] {
   const tooltip = toSanitizedLine(`${getUnitLabel(plan.unit)}: your change is ${describeBlockers(count)}`);
   const look = { description: getUnitLabel(plan.unit), tooltip, outcome: "fail", isExpanded: true } as const;
   // Use a short label, since a narrow view would cut off the tooltip's sentence before "blocked".
-  return createGroup(`blocked ${plan.unit.id}`, `Blocked by ${formatCount(count, "old problem")}`, look, blockers);
+  return createGroup(`blocked ${plan.unit.id}`, `Blocked by ${formatCount(count, "existing problem")}`, look, blockers);
 }
 
 /**

@@ -275,7 +275,7 @@ test("a warning that the base had stays in its file, and is folded in the view",
   );
   await type("all/deployment.yaml", "1.0.0", "1.1.0");
   const view = await viewWith(/update|fail|not checked/i);
-  expect(view).toMatch(/4 (?:old problems|problems were already there)/);
+  expect(view).toMatch(/4 (?:existing problems|problems were already there)/);
   expect(view).not.toMatch(/^\d+ warnings?/m);
   await open("all/roles.yaml");
   expect(await getSquiggles("all/roles.yaml")).toHaveLength(4);

@@ -146,7 +146,7 @@ describe("an object whose rendering is equal", () => {
       "k8s/other.yaml": settings("other"),
     });
     await type("k8s/other.yaml", "slow", "fast");
-    expect(await viewWith("1 old problem in invalid.yaml")).toContain(
+    expect(await viewWith("1 existing problem in invalid.yaml")).toContain(
       "\nk8s (kubectl)\n  update shop/other (ConfigMap)\n1 old",
     );
     expect((await getTree())?.harmCount).toBe(0);

@@ -38,8 +38,8 @@ function start(files: Readonly<Record<string, string>> = {}): Promise<EditedRepo
 test("solving a conflict does not make the folder's other conflicts mine", async () => {
   const { type, viewWith, getTree, getStatus, getLenses, getProblems, editor } = await start();
   await type("plain/web.yaml", "replicas: 3", "replicas: 5");
-  expect(await viewWith("old problem")).toMatch(
-    /\nNo object changes \(once you save web.yaml\)\n1 note .*\n {2}.* but not from the cluster\n1 old problem in api.yaml\n {2}.*\(api.yaml:7\)$/,
+  expect(await viewWith("existing problem")).toMatch(
+    /\nNo object changes \(once you save web.yaml\)\n1 note .*\n {2}.* but not from the cluster\n1 existing problem in api.yaml\n {2}.*\(api.yaml:7\)$/,
   );
   expect((await getTree())?.harmCount).toBe(0);
   expect(await getStatus("plain/web.yaml")).toMatchObject({
@@ -54,7 +54,7 @@ test("solving a conflict does not make the folder's other conflicts mine", async
 test("an overlay that still fails on an old conflict says so", async () => {
   const { type, viewWith, getStatus } = await start(overlay);
   await type("plain/web.yaml", "replicas: 3", "replicas: 5");
-  await viewWith("1 old problem in api.yaml");
+  await viewWith("1 existing problem in api.yaml");
   expect(await getStatus("plain/web.yaml")).toMatchObject({
     icon: "fails",
     text: expect.stringMatching(/^plain: 1 apply conflict/),
@@ -86,7 +86,7 @@ test("a conflict in a plain manifest is named by that file wherever another file
 test("an old conflict that blocks an edit says so, and a new one counts", async () => {
   const { type, viewWith, getTree, getStatus, getLenses } = await start();
   await type("plain/web.yaml", "web:1", "web:2");
-  expect(await viewWith("Blocked by 1 old problem")).toContain("1 old problem in api.yaml");
+  expect(await viewWith("Blocked by 1 existing problem")).toContain("1 existing problem in api.yaml");
   expect((await getTree())?.harmCount).toBe(0);
   expect(await getStatus("plain/web.yaml")).toMatchObject({
     text: expect.stringMatching(/^1 apply conflict.* · not saved$/),
@@ -103,7 +103,7 @@ test("an edit that an old conflict blocks is not hidden by a new conflict of ano
   await type("plain/web.yaml", "web:1", "web:2");
   await type("plain/api.yaml", "replicas: 3", "replicas: 4");
   const view = await viewWith("\nFails: the HPA sets replicas to 5 (api.yaml:7)");
-  expect(view).toMatch(/Blocked by 1 old problem.*\n {2}.*\(web.yaml:7\)/);
+  expect(view).toMatch(/Blocked by 1 existing problem.*\n {2}.*\(web.yaml:7\)/);
   // Each object stands once, folded below its problem.
   expect(view).toMatch(/\(api.yaml:7\)\n {2}fail shop\/api \(Deployment\)\n.*\n.*\n {4}fail shop\/web \(Deployment\)/);
   expect((await getTree())?.nodes.filter(({ outcome }) => outcome === "fail")).toHaveLength(2);
@@ -113,7 +113,7 @@ test("an edit that an old conflict blocks is not hidden by a new conflict of ano
 test("an old conflict blocks an edit of a manifest that names no namespace", async () => {
   const { type, viewWith } = await start({ "plain/web.yaml": printManifest("web").replace("  namespace: shop\n", "") });
   await type("plain/web.yaml", "web:1", "web:2");
-  expect(await viewWith("old problem")).toContain("Blocked by");
+  expect(await viewWith("existing problem")).toContain("Blocked by");
 });
 
 test("an error is mine if the base only warns of it", async () => {
@@ -134,7 +134,7 @@ spec:
   });
   await type("flux/shop.yaml", "  suspend: true\n", "");
   const view = await viewWith("web.yaml");
-  expect(view).not.toMatch(/already there|old problem/);
+  expect(view).not.toMatch(/already there|existing problem/);
   expect((await getTree())?.harmCount).toBe(1);
 });
 

@@ -417,7 +417,7 @@ test("an overlay still fails after the conflict of one object is resolved and sa
   const { type, save, viewWith, getStatus, getLenses, editor } = await editRepository(repository, cluster.wireOptions);
   await type(overlay, '"2"', '"9"');
   await save(overlay);
-  expect(await viewWith("1 old problem in api.yaml")).toContain("\n1 will fail");
+  expect(await viewWith("1 existing problem in api.yaml")).toContain("\n1 will fail");
   const status = await editor.until(
     () => getStatus(overlay),
     (shown) => shown?.text.endsWith("not saved") === false,

@@ -56,7 +56,7 @@ test.each([[["shop"]], [["prod", "shop"]]])("a loss of data in %j does not hide 
   const workspace = await editRepository(repositoryWith(files), savedObjects);
   await workspace.open(values);
   await workspace.remove("app/templates/claim.yaml");
-  expect(await workspace.viewWith("Data loss")).toContain("Blocked by 1 old problem");
+  expect(await workspace.viewWith("Data loss")).toContain("Blocked by 1 existing problem");
   const status = await workspace.editor.until(
     () => workspace.getStatus(values),
     (shown) => shown?.icon === "dataLoss",

@@ -38,7 +38,7 @@ test("no changes get no tick, since the open file may have problems of its own",
   expect(buildChangesTree(createChanges({}))?.nodes[0]).toEqual({
     id: "verdict",
     kind: "note",
-    label: "No changes",
-    description: "to your files",
+    label: "No changes in Git",
+    description: "so nothing is compared with the cluster",
   });
 });

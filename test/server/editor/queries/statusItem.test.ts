@@ -216,3 +216,17 @@ test.each([
     expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
   },
 );
+
+test("a user who may read all but one object is told which", async () => {
+  const played = cluster();
+  const get: Cluster["get"] = async (target, key, signal) => {
+    const answer = await played.get(target, key, signal);
+    return key.name === "private" && "source" in answer
+      ? { state: "denied", source: answer.source, message: "forbidden" }
+      : answer;
+  };
+  const { session } = await openInSession(`${configMap("same")}---\n${configMap("private")}`, {
+    cluster: { ...played, get },
+  });
+  expect((await session.getStatus("a.yaml"))?.text).toBe("no access to ConfigMap private in test");
+});
