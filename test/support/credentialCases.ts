@@ -128,6 +128,16 @@ const ofUsers: readonly CredentialCase[] = [
     },
   },
   {
+    name: "impersonation beyond ASCII",
+    user: { token: "t", as: "système", "as-groups": ["运维"] },
+    // Node reads each byte of a header as one character.
+    sent: {
+      ...bearer("t"),
+      "impersonate-user": Buffer.from("système").toString("latin1"),
+      "impersonate-group": Buffer.from("运维").toString("latin1"),
+    },
+  },
+  {
     name: "impersonated groups without a user",
     user: { token: "t", "as-groups": ["dev"] },
     refused: /without a user \(as\)/,

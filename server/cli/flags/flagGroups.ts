@@ -142,9 +142,9 @@ export const clusterFlags: FlagGroup<ClusterFlags> = {
 
 function readImpersonation(parsedFlags: ParsedFlags): Pick<ClusterFlags, "impersonation"> {
   const unsendableFlag = ["as", "as-group", "as-uid"].find((name) =>
-    parsedFlags.list(name).some((value) => /[^ -~]/.test(value)),
+    parsedFlags.list(name).some((value) => /\p{Cc}/u.test(value)),
   );
-  if (unsendableFlag !== undefined) throw new UsageError(`--${unsendableFlag} takes printable ASCII characters only`);
+  if (unsendableFlag !== undefined) throw new UsageError(`--${unsendableFlag} takes no control characters`);
   const user = parsedFlags.getString("as") ?? "";
   const uid = parsedFlags.getString("as-uid") ?? "";
   const groups = parsedFlags.list("as-group");

@@ -214,7 +214,7 @@ function listCertificateNames(subjectAltNames: string | undefined): string {
     .split(", ")
     .map((name) => name.replace(/^(DNS|IP Address):/, ""))
     .filter((name) => name !== "");
-  if (certificateNames.length === 0) return "no name";
+  if (certificateNames.length === 0) return "no name (a Common Name does not count)";
   const preferredNames = certificateNames.filter((name) => isIP(name) === 0 || certificateNames.length < 4);
   return (preferredNames.length > 0 ? preferredNames : certificateNames).slice(0, 5).join(", ");
 }

@@ -50,11 +50,18 @@ export function createCredentials(data: RawCredentials, route: ApiServerRoute): 
 /** Builds the impersonation headers. Counterpart in Go: client-go transport.impersonatingRoundTripper. */
 function buildImpersonationHeaders({ as, asUid, asGroups, asExtra }: UserEntry): http.OutgoingHttpHeaders {
   return {
-    "Impersonate-User": as,
-    ...(asUid === "" ? {} : { "Impersonate-Uid": asUid }),
-    ...(asGroups.length === 0 ? {} : { "Impersonate-Group": [...asGroups] }),
-    ...Object.fromEntries(asExtra.map(([key, values]) => [`Impersonate-Extra-${escapeHeaderKey(key)}`, [...values]])),
+    "Impersonate-User": toHeaderValue(as),
+    ...(asUid === "" ? {} : { "Impersonate-Uid": toHeaderValue(asUid) }),
+    ...(asGroups.length === 0 ? {} : { "Impersonate-Group": asGroups.map(toHeaderValue) }),
+    ...Object.fromEntries(
+      asExtra.map(([key, values]) => [`Impersonate-Extra-${escapeHeaderKey(key)}`, values.map(toHeaderValue)]),
+    ),
   };
+}
+
+/** Go sends a value in UTF-8, and Node sends one byte for each character. */
+function toHeaderValue(text: string): string {
+  return Buffer.from(text).toString("latin1");
 }
 
 /** Percent-encodes `%` and characters that are not allowed in header names. */

@@ -63,6 +63,8 @@ const aggregatedMediaTypes = ["v2", "v2beta1"].map(
   (version) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`,
 );
 const apiRoots = ["/api", "/apis"];
+const wrongAddressMessage =
+  "the server has no Kubernetes API at this address (HTTP 404 for /api/v1): check server in the kubeconfig";
 const acceptHeader = [...aggregatedMediaTypes, "application/json"].join(",");
 
 export function createDiscoveryClient(connection: ApiServerConnection): DiscoveryClient {
@@ -108,6 +110,9 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
         const discoveryResult = await discoverKinds(apiVersion, signal);
         if (discoveryResult === undefined || (discoveryResult.state !== "ok" && discoveryResult.state !== "notFound"))
           return discoveryResult;
+        // Every API server has the core group.
+        if (discoveryResult.state === "notFound" && (await discoverKinds("v1", signal))?.state === "notFound")
+          return { state: "unreachable", message: wrongAddressMessage };
         const resourcesByKind = discoveryResult.state === "ok" ? discoveryResult.versions.get(apiVersion) : undefined;
         const resource = resourcesByKind === "stale" ? undefined : resourcesByKind?.get(kind);
         if (resource !== undefined) {

@@ -26,14 +26,23 @@ const keepAliveOptions = { keepAlive: true, keepAliveMsecs: 30_000, timeout: 50_
 const maxTunnelMs = 50_000;
 
 /** TLS verification options for the server and, as in Go, for an HTTPS proxy. */
-type TlsTrustOptions = Pick<https.AgentOptions, "secureContext" | "rejectUnauthorized">;
+type TlsTrustOptions = Pick<https.AgentOptions, "secureContext" | "rejectUnauthorized" | "checkServerIdentity">;
+
+/** Go goes by a certificate's alternative names alone, whereas Node falls back to its Common Name. */
+function checkServerIdentity(host: string, certificate: tls.PeerCertificate): Error | undefined {
+  return tls.checkServerIdentity(host, { ...certificate, subject: { ...certificate.subject, CN: "" } });
+}
 
 /** Creates the HTTP agent for a route. Throws if the certificates are invalid. */
 export function createAgent(route: ApiServerRoute, certificates: TlsCertificates): http.Agent {
   const { server, proxy, cluster } = route;
   const isHttps = server.protocol === "https:";
   const trustOptions = isHttps
-    ? { secureContext: buildSecureContext(route, certificates), rejectUnauthorized: !cluster.insecure }
+    ? {
+        secureContext: buildSecureContext(route, certificates),
+        rejectUnauthorized: !cluster.insecure,
+        checkServerIdentity,
+      }
     : {};
   const servername = cluster.tlsServerName || getSniServerName(server);
   const agent = isHttps

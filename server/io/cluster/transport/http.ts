@@ -41,7 +41,8 @@ function sendOnce({ url, body, ...options }: HttpRequest, signal: AbortSignal): 
         ["ECONNRESET", "EPIPE"].includes((error as NodeJS.ErrnoException).code ?? "");
       reject(isStaleConnection ? new StaleConnectionError("the connection was closed", { cause: error }) : error);
     });
-    request.end(body);
+    // With a text as the body, Node would encode the headers in UTF-8 once more.
+    request.end(body && Buffer.from(body));
   });
 }
 

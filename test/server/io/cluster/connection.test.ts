@@ -239,6 +239,16 @@ test.each<[string, string, RegExp]>([
   });
 });
 
+test("a certificate that has the host only as its Common Name is rejected, as by kubectl", async () => {
+  const certificate = dataFile("commonName.crt.pem");
+  const cluster = { "certificate-authority": certificate, "tls-server-name": "localhost" };
+  const { connection } = await start({ tls: true, certificate, cluster });
+  expect(await connection.get("/x", never)).toMatchObject({
+    state: "unreachable",
+    message: expect.stringContaining("not for localhost but for no name (a Common Name does not count)"),
+  });
+});
+
 test("an https URL for a plain HTTP server gets a specific message", async () => {
   const plain = await startApiServer();
   toClose.push(() => plain.close());

@@ -178,3 +178,10 @@ test.each([
   const found = await discovery.findKindByName(name, never);
   expect(found && ("problem" in found ? found.problem : `${found.apiVersion} ${found.kind}`)).toBe(kind);
 });
+
+test.each(["v1", "apps/v1"])("a server that answers 404 to every path is no cluster that lacks %s", async (version) => {
+  expect(await createDiscoveryClient(fakeConnection()).findResource(version, "Any", never)).toEqual({
+    state: "unreachable",
+    message: expect.stringContaining("no Kubernetes API at this address"),
+  });
+});
