@@ -27,6 +27,7 @@ export async function readCheckInputs(options: CheckOptions, environment: CliEnv
   const result = await readInputs(inputs, {
     ...readOptions,
     readAddress,
+    refusesLinkedFolders: true,
     onVendorFolder: (name) => vendorFolders.push(`${name}${path.sep}`),
   });
   if (vendorFolders.length > 0)

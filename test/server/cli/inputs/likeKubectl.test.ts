@@ -45,13 +45,11 @@ describe("a comment in Windows-1252", () => {
 test.skipIf(process.platform === "win32")("kubectl follows a link to a folder only with a slash", async () => {
   const { root } = folderWith({ "v2/web.yaml": small });
   symlinkSync("v2", path.join(root, "current"));
-  const refusal = await check(root, "-- kubectl apply -f current");
-  expect([refusal.code, refusal.stdout + refusal.stderr]).toEqual([
-    2,
-    expect.stringContaining("Add a slash: current/"),
-  ]);
-  for (const inputs of ["-- kubectl apply -f current/", "-f current"])
-    expect(await check(root, inputs)).toMatchObject({ code: 0, actions: ["create"] });
+  for (const inputs of ["-- kubectl apply -f current", "-f current"]) {
+    const { code, stdout, stderr } = await check(root, inputs);
+    expect([code, stdout + stderr]).toEqual([2, expect.stringContaining("Add a slash: current/")]);
+    expect(await check(root, `${inputs}/`)).toMatchObject({ code: 0, actions: ["create"] });
+  }
 });
 
 test.each<[string, (items: readonly object[]) => string]>([
