@@ -40,11 +40,19 @@ async function request<Answer>(method: string, url: string, body?: object): Prom
     ...(body && { body: JSON.stringify(body) }),
     signal: AbortSignal.timeout(timeoutMs),
   });
-  const advice = [401, 403, 404].includes(response.status)
+  if (!response.ok) throw new Error(`GitHub answered HTTP ${response.status}${await adviseOn(response)}`);
+  return (await response.json()) as Answer;
+}
+
+/** A rate limit is a 403 or a 429. GitHub's secondary one may have no header, and shows only in the message. */
+async function adviseOn(refusal: Response): Promise<string> {
+  const { status, headers } = refusal;
+  const hasLimitHeader = headers.get("x-ratelimit-remaining") === "0" || headers.has("retry-after");
+  if (status === 429 || (status === 403 && (hasLimitHeader || /rate limit/i.test(await refusal.text()))))
+    return ". The token has reached its rate limit: run the job again later";
+  return [401, 403, 404].includes(status)
     ? ". The token needs pull-requests: write, which it lacks in a fork's run"
     : "";
-  if (!response.ok) throw new Error(`GitHub answered HTTP ${response.status}${advice}`);
-  return (await response.json()) as Answer;
 }
 
 /**

@@ -1,8 +1,11 @@
 /** How the Action keeps its comment. test/cluster/recipes.test.ts runs the whole Action. */
 import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { promisify } from "node:util";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { folderWith } from "./support/folder.ts";
 import { type MockGithub, startGithub } from "./support/github.ts";
 
@@ -61,5 +64,19 @@ test.each(["workflow", "app", "personal"])(
 test("a refused token is a warning", async () => {
   expect(await publish(await startGithub(), "first", { GH_TOKEN: "wrong" })).toMatch(
     /^::warning::.*HTTP 401.*pull-requests: write.*\n$/,
+  );
+});
+
+test.each([
+  [{ "x-ratelimit-remaining": "0" }, "", "rate limit"],
+  [{ "x-ratelimit-remaining": "9" }, "You have exceeded a secondary rate limit", "rate limit"],
+  [{ "x-ratelimit-remaining": "9" }, "Resource not accessible by integration", "pull-requests: write"],
+])("a 403 with %j and %j names its cause", async (headers, message, cause) => {
+  const server = createServer((_, response) => response.writeHead(403, headers).end(JSON.stringify({ message })));
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect(await publish(await startGithub(), "first", { GITHUB_API_URL: url, GITHUB_GRAPHQL_URL: url })).toContain(
+    cause,
   );
 });
