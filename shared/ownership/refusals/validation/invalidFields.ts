@@ -239,7 +239,11 @@ function collectInvalidFields(node: FieldUnderValidation, isCustomKind: boolean,
       serverError: isCustomKind ? violatedBound.serverError : "",
     });
   if (isList(value))
-    for (const item of listItemsToValidate(node, value)) collectInvalidFields(item, isCustomKind, found);
+    for (const item of listItemsToValidate(node, value)) {
+      // Go reads an item that a template left empty as "".
+      const isEmptyText = !isCustomKind && item.value === null && resolveSchemaType(item.type)?.scalar === "string";
+      collectInvalidFields(isEmptyText ? { ...item, value: "" } : item, isCustomKind, found);
+    }
   if (!isMap(value)) return;
   if (!isCustomKind) for (const validate of listValidatorsOfStruct(type)) appendAll(found, validate(node, value));
   for (const [field, serverError] of isCustomKind ? listFieldsRequiredByCrd(type) : listRequiredFields(type)) {

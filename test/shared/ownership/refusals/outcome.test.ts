@@ -208,6 +208,15 @@ test.each([
   expect(again(before, before, { edited })).toBe(`refused: Deployment.apps "web" is invalid: ${reason}`),
 );
 
+test("an item that a template left empty is no access mode", () => {
+  const withMode = (mode: string): string => {
+    const claim = `{ spec: { accessModes: [${mode}], resources: { requests: { storage: 1Gi } } } }`;
+    return workload(`containers: [{ ${web} }], volumes: [{ name: a, ephemeral: { volumeClaimTemplate: ${claim} } }]`);
+  };
+  expect(again(before, before, { edited: withMode("ReadWriteOnce") })).toBe("changes");
+  expect(again(before, before, { edited: withMode("null") })).toMatch(/^refused/);
+});
+
 const webhook = (
   rest: string,
   service = "name: hook, namespace: shop",
