@@ -83,6 +83,8 @@ export interface IgnoredFieldsPolicy {
    * - `merge-patch`: by one merge patch, which carries a list without a merge key as a whole.
    */
   readonly liveValuePatchType: "none" | "json-patch" | "merge-patch";
+  /** Set if the patch spares a list in which the manifest sets no ignored field. That list is sent as it is written. */
+  readonly sparesUntouchedLists?: true;
 }
 
 export interface IgnoredFieldsRule {

@@ -40,10 +40,35 @@ const listIgnoredFields = memoize((snapshot: Snapshot): readonly IgnoredField[] 
   const { applier, policy } = snapshot;
   if (!applier.decided || policy?.ignore === undefined) return [];
   const isApplied = policy.ignore.liveValuePatchType === "none";
-  return policy.ignore.rules.flatMap((rule) =>
+  const fields = policy.ignore.rules.flatMap((rule) =>
     findIgnoreRulePaths(snapshot, rule).map((path) => ({ path, because: rule.because, isApplied })),
   );
+  if (!policy.ignore.sparesUntouchedLists) return fields;
+  const { object, kind } = snapshot;
+  const isWritten = (path: FieldPath): boolean => valueAtPath(object.value, path, kind.type) !== undefined;
+  const writtenPaths = fields.map(({ path }) => path).filter(isWritten);
+  const because = `${policy.tool} sends the file's whole list, since it sets no ignored field`;
+  return fields.map((ignoredField) => {
+    const { path } = ignoredField;
+    const outerList = path.slice(
+      0,
+      path.findIndex(({ kind }) => kind !== "field"),
+    );
+    const isSpared =
+      findUnmergedList(path, kind.type) !== undefined &&
+      isWritten(outerList) &&
+      !writtenPaths.some((written) => isAtOrBelow(written, outerList));
+    return isSpared ? { path, because, isApplied: true } : ignoredField;
+  });
 });
+
+/** Finds the outermost list above a field that a merge patch carries as a whole. */
+function findUnmergedList(path: FieldPath, type: SchemaType): FieldPath | undefined {
+  const length = path.findIndex(
+    (element, index) => element.kind !== "field" && !isListMergedByPatch(type, path.slice(0, index)),
+  );
+  return length < 0 ? undefined : path.slice(0, length);
+}
 
 /** The fields that the object's template reads from the cluster. */
 export function listLookedUpPaths({ object, kind, renderFacts }: Snapshot): readonly FieldPath[] {
@@ -140,12 +165,9 @@ const findListsKeptAtLiveValue = memoize((snapshot: Snapshot): readonly IgnoredF
   const { policy, live, kind, object } = snapshot;
   if (policy?.ignore?.liveValuePatchType !== "merge-patch" || live.state !== "live") return [];
   const lists = listIgnoredFields(snapshot).flatMap((ignoredField) => {
-    const { path } = ignoredField;
-    const listPathLength = path.findIndex(
-      (element, index) => element.kind !== "field" && !isListMergedByPatch(kind.type, path.slice(0, index)),
-    );
-    if (listPathLength < 0 || valueAtPath(live.live.object, path, kind.type) === undefined) return [];
-    const listPath = path.slice(0, listPathLength);
+    const { path, isApplied } = ignoredField;
+    const listPath = isApplied ? undefined : findUnmergedList(path, kind.type);
+    if (listPath === undefined || valueAtPath(live.live.object, path, kind.type) === undefined) return [];
     return valueAtPath(object.value, listPath, kind.type) === undefined ? [] : { ...ignoredField, path: listPath };
   });
   return [...new Map(lists.map((list) => [printPath(list.path), list])).values()];

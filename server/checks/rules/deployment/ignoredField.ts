@@ -35,8 +35,9 @@ import type { RowFinding, Rule } from "../rule.ts";
  * With `ignore` in a Flux Kustomization, or `ignoreDifferences` and `RespectIgnoreDifferences=true` in Argo CD, the
  * tool sends the live value, so your edit never arrives. A rule for a field manager covers the whole of each atomic
  * list that the manager has changed. For a field inside a list without a merge key, as any list of a custom resource
- * is, Argo CD sends the whole live list. This is a warning, or information if nothing shows that the difference is your
- * edit. A single value that another manager owns is reported only if it is.
+ * is, Argo CD sends the whole live list. Argo CD 3.6 does so only if your list sets an ignored field, and otherwise
+ * sends your list. This is a warning, or information if nothing shows that the difference is your edit. A single value
+ * that another manager owns is reported only if it is.
  *
  * [The `lookup` that `resolve` writes into a chart](../field-keeps-changing.md#if-the-file-needs-the-field) works as
  * such a rule. Only Git shows an edit of your value behind it. Without that history, or with `--set`, any difference is

@@ -10,6 +10,7 @@ import { describeEntrySource, findCorrection } from "../ignoreEntries.ts";
 import { respectOption } from "./fieldHandover.ts";
 import { readResourceSettings } from "./settings.ts";
 import { readAppSyncOptions } from "./sync/syncOptions.ts";
+import { isVersionAtLeast } from "./version.ts";
 
 export function readIgnoreDifferences(request: ApplyRequest): {
   readonly ignore?: IgnoredFieldsPolicy;
@@ -29,7 +30,12 @@ export function readIgnoreDifferences(request: ApplyRequest): {
   }));
   const incompleteRuleSets = respectsIgnoreDifferences ? ruleSets.filter(({ isComplete }) => !isComplete) : [];
   return {
-    ignore: { rules, liveValuePatchType: respectsIgnoreDifferences ? "merge-patch" : "none" },
+    ignore: {
+      rules,
+      liveValuePatchType: respectsIgnoreDifferences ? "merge-patch" : "none",
+      // Counterpart in Go: restoreNonIgnoredFields.
+      ...(respectsIgnoreDifferences && isVersionAtLeast(request, 3, 6) && { sparesUntouchedLists: true }),
+    },
     unmodelled: incompleteRuleSets.map(
       ({ source }) => `an expression in ignoreDifferences of ${source} is not modelled`,
     ),

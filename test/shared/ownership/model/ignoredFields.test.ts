@@ -143,3 +143,28 @@ test.each([
 ])("no finding for an ignored field: %s", (_, manager, deployer, mark) =>
   checkDiagnostics(fixture(manager, deployer, mark)),
 );
+
+test.each([
+  ["no ignored field, to Argo CD 3.6", "[{host: new}]", true, '[{"host":"new"}]'],
+  ["an ignored field, to Argo CD 3.6", "[{host: new}, {host: b, weight: 1}]", true, '[{"host":"old","weight":80}]'],
+  ["no ignored field, to an older Argo CD", "[{host: new}]", false, '[{"host":"old","weight":80}]'],
+])("a list that sets %s", (_, rules, isNewer, sent) => {
+  const [snapshot = expect.unreachable()] = readFixture(`
+//- manifest manager=argocd-controller force=on
+apiVersion: example.com/v1
+kind: Route
+metadata: {name: web, namespace: shop}
+spec: {rules: ${rules}}
+//- live
+spec:
+  rules: [{host: old, weight: 80}]   # @other=Update
+//- deployer
+${application("{group: example.com, kind: Route, jqPathExpressions: ['.spec.rules[].weight']}")}
+`).snapshots;
+  const { ignore = expect.unreachable(), ...policy } = snapshot.policy ?? expect.unreachable();
+  const ofVersion = {
+    ...snapshot,
+    policy: { ...policy, ignore: { ...ignore, ...(isNewer && { sparesUntouchedLists: isNewer }) } },
+  };
+  expect(printJson(listAt(withIgnoredFieldsFromLive(ofVersion), "spec", "rules"))).toBe(sent);
+});
