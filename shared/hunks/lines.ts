@@ -64,6 +64,16 @@ function compareRuns(old: LineRun, changed: LineRun): readonly LineChange[] {
   return changes;
 }
 
+/** The base with those of the file's changes whose lines the live text has changed too. */
+export function selectOverwrittenChanges(base: string, file: string, live: string): string {
+  const liveRuns = listLineChanges(base, live).map(({ before }) => before);
+  const lines = base.split(/(?<=\n)/);
+  for (const { before, after } of listLineChanges(base, file).toReversed())
+    if (liveRuns.some((run) => run.start <= before.start && getEnd(before) <= getEnd(run)))
+      lines.splice(before.start, before.lines.length, after.lines.join(""));
+  return lines.join("");
+}
+
 /** `overlaps`: both sides changed the same lines or adjacent ones, which Git does not merge either. */
 export type LineMerge = { readonly text: string } | { readonly obstacle: "overlaps" | "tooLarge" };
 

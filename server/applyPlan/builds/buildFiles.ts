@@ -197,5 +197,11 @@ function collectPatchFacts({ postRenderer }: RenderedUnit["rendering"], object: 
   if (state === "unused")
     return flags === undefined ? {} : { unpassedPatches: { flags, pointers: listPointers(() => true) } };
   const untestedPatchPointers = listPointers(hasUntestedPosition);
-  return untestedPatchPointers.length === 0 ? {} : { untestedPatchPointers };
+  const removedPointers = listPointers(
+    (_, { keys, patchValue }) => patchValue === undefined && typeof keys.at(-1) === "string",
+  );
+  return {
+    ...(untestedPatchPointers.length > 0 && { untestedPatchPointers }),
+    ...(removedPointers.length > 0 && { removedPointers }),
+  };
 }

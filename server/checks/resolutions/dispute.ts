@@ -26,7 +26,11 @@ import type { Authorship } from "../../../shared/ownership/prediction/history/au
 import { findAuthorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { findFieldBase, listPossibleBases } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
-import { hasOwnChange, isEditedByUser } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import {
+  hasOwnChange,
+  isEditedByUser,
+  mayOnlyKeepHotfix,
+} from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { listRespellings, withLiveNotation } from "../../../shared/ownership/prediction/history/normalization.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
@@ -165,7 +169,7 @@ export function dropsOwnEdit(
     return findRowsOf(snapshot, leftovers).some((row) => judgeRow(snapshot, row) === "arrives");
   }
   if (kind === "changed-key" && isNewInFile(snapshot, field.path)) return true;
-  if (keepsOwnItems(snapshot, field)) return false;
+  if (keepsOwnItems(snapshot, field) || mayOnlyKeepHotfix(snapshot, field.path)) return false;
   // An outdated export holds a value that this manager wrote earlier, which only looks like an edit.
   if (behavior === "rewrites" && isOutdatedExport(snapshot)) return false;
   return authorship.hasOwnEdit || (isCollection(field.sent) && hasOwnChange(snapshot, field));

@@ -161,6 +161,10 @@ export function proposeLeavingExtraFields({ snapshot, leftovers }: Dispute): rea
     const [first, ...others] = leftovers;
     return first?.outcome === "dropped" && others.length === 0 ? [{ leaving: "ignore-rule" }] : [];
   }
+  // A controller may apply the old revision again at any time, which would undo the command.
+  const [only, other] = leftovers;
+  if (only?.outcome === "adopted" && only.role === "own" && other === undefined && snapshot.policy?.isCommand)
+    return [{ liveChange: { kind: "disown", path: only.path } }];
   if (!leftovers.every(({ path, outcome }) => outcome === "dropped" && canForgetField(snapshot, path))) return [];
   return [{ liveChange: { kind: "forget", paths: leftovers.map(({ path }) => path) } }];
 }

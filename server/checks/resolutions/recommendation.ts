@@ -4,12 +4,17 @@
  * overwrites a Secret's value, deletes a claim or may widen access.
  */
 
+import { serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { endsInMergeKey, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
 import { hasChildren, isTruthy } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
+import { predictStateAfter } from "../../../shared/ownership/consequences/stateAfter.ts";
 import { differsOnlyInNotation, findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { isSelfConflict } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../shared/ownership/prediction/contestedFields.ts";
@@ -23,9 +28,10 @@ import { includesTheirChanges } from "../../../shared/ownership/prediction/histo
 import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { hasUnpassedPatch, hasUntestedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { areChartCrdInstallers } from "../rules/advice/chartCrds.ts";
-import { hasInstanceKey } from "../rules/advice/filledFields.ts";
+import { hasInstanceKey, willBeFilled } from "../rules/advice/filledFields.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { isWebhookFailurePolicy } from "../rules/advice/installOnly.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
@@ -40,6 +46,7 @@ import { dropsOwnEdit, mergesOnlyNotation, onlyAddsTo } from "./dispute.ts";
 import type { Dispute, HarmlessForce } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { needsSecretKeyInFile } from "./secretPlaceholders.ts";
+import { withApplyOptions } from "./steps.ts";
 import { mayWidenAccess } from "./widerAccess.ts";
 
 /** The reasons not to recommend an intent that suits the dispute. The user can still choose it. */
@@ -63,10 +70,28 @@ export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) 
   if (dispute.possibleSnapshots || findAdoption(dispute)?.certainAdopter || hasUntestedPatch(snapshot, field.path))
     return undefined;
   if (hasUnpassedPatch(snapshot, field.path)) return isAvailable("take-theirs") ? "take-theirs" : undefined;
-  return listDecidedIntents(dispute).find(
+  const intents = listDecidedIntents(dispute);
+  return [...(intents.length > 0 && needsTakeOver(dispute) ? (["take-over"] as const) : []), ...intents].find(
     (intent) => !vetoes.some((veto) => veto(dispute, intent)) && isAvailable(intent),
   );
 }
+
+/** Whether a harmless force would end only this conflict, and the next edit of the object would bring another. */
+function needsTakeOver(dispute: Dispute): boolean {
+  if (findHarmlessForce(dispute) === undefined || !hasStoppedDeploying(dispute)) return false;
+  const blockers = listBlockersOfNextEdit(dispute.snapshot);
+  return dispute.field.managers.some((owner) => blockers.has(serializeManagerIdentity(owner)));
+}
+
+/** The entries that still share a value of the file after a forced apply, so that an edit of it would conflict. */
+const listBlockersOfNextEdit = memoize((snapshot: Snapshot): ReadonlySet<string> => {
+  const { object, kind } = snapshot;
+  const isEditable = (path: FieldPath): boolean =>
+    !endsInMergeKey(path) && isTruthy(valueAtPath(object.value, path, kind.type));
+  const entries = predictStateAfter(withApplyOptions(snapshot, [{ kind: "force" }]))?.managedFields ?? [];
+  const blockers = entries.filter(({ fields }) => [...iteratePaths(leaves(fields))].some(isEditable));
+  return new Set(blockers.map(serializeManagerIdentity));
+});
 
 /** Keeping a raised request, for example, leaves no valid way to apply the user's lower limit. */
 function blocksOwnEdit(dispute: Dispute, intent: Intent): boolean {
@@ -122,6 +147,8 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   // The user has taken a field out of the file, and a controller has replaced all that they had set in it.
   if (dispute.leftovers[0]?.outcome === "dropped")
     return behavior === "rewrites" && !dropsOwnEdit(dispute, "leave", false) ? ["leave"] : [];
+  // The chart hands the field to an autoscaler in the upgrade that moves it to server-side apply.
+  if (dispute.leftovers[0]?.outcome === "adopted" && willBeFilled(snapshot, field)) return ["leave"];
   if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (needsUsersJudgement(dispute)) return [];
   const harmlessForce = findHarmlessForce(dispute);

@@ -78,7 +78,7 @@ export {
   explainPrunedObject,
   removesObject,
 } from "./removals/removesObject.ts";
-export { isAnonymous, isRetirable, planRetirement } from "./retirement/planRetirement.ts";
+export { isAnonymous, isRetirable, isStillWriting, planRetirement } from "./retirement/planRetirement.ts";
 export { certificateHarm } from "./retirement/protectedFields.ts";
 export {
   allManagers,

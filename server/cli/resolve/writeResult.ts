@@ -20,6 +20,7 @@ import { describeDeferral } from "./deferral.ts";
 import type { FinalCommand } from "./finalCommand.ts";
 import { describeRemainingLoss } from "./remainingLoss.ts";
 import { describeApplyAfterSteps, describeRunWithoutChoices } from "./verdict.ts";
+import { listWarningSteps } from "./warningSteps.ts";
 
 export const changedMessage =
   "nothing was written: a file or a live object has changed since it was read. Run the command again";
@@ -76,7 +77,8 @@ export function printNextSteps(
   finalCommand: FinalCommand | undefined,
 ): string {
   const { fields, openFields, preview, problem, verdict, deferral } = result;
-  const hasSteps = fields.length + verdict.leftOutFields.length + preview.files.length + preview.commands.length > 0;
+  const warningSteps = verdict.isDecided || fields.length > 0 ? listWarningSteps(run.plans, result) : [];
+  const hasSteps = [fields, verdict.leftOutFields, preview.files, preview.commands, warningSteps].flat().length > 0;
   const lines: string[] = [];
   if (problem === undefined && run.plans.some(({ recipe }) => recipe?.mergesPatch))
     lines.push(
@@ -87,7 +89,7 @@ export function printNextSteps(
   if (problem !== undefined) lines.push(`These choices do not work together: ${problem}`);
   else if (!hasSteps) lines.push(describeRunWithoutChoices(run, verdict));
   else {
-    lines.push("Next:", ...describeNextSteps(run, result, written).flatMap(numberStep));
+    lines.push("Next:", ...describeNextSteps(run, result, written, warningSteps).flatMap(numberStep));
     lines.push(...describeJoinedCommands(result, written));
     const isDecided = openFields.length + verdict.leftOutFields.length + verdict.otherErrorCount === 0;
     if (isDecided && !(verdict.succeeds && deferral) && !needsAnotherRun(run, result))
@@ -146,6 +148,7 @@ function describeNextSteps(
   run: PlanRun,
   result: CombinedResult,
   written: WrittenResult | undefined,
+  warningSteps: readonly string[],
 ): readonly StepLines[] {
   const { fields, openFields, suppressedConflict, isBlocked, preview } = result;
   const { otherErrorCount, leftOutFields } = result.verdict;
@@ -167,6 +170,7 @@ function describeNextSteps(
   if (otherErrorCount > 0)
     steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
   if (suppressedConflict !== undefined) steps.push(describeSuppressedStep(suppressedConflict));
+  steps.push(...warningSteps);
   const runsAgain = needsAnotherRun(run, result);
   const namesApply = !runsAgain && (!isBlocked || preview.options.length > 0);
   const remainingSteps = listRemainingSteps(preview, commandLines ?? []);

@@ -28,9 +28,11 @@ export function adviseOnConflict(
     return "That program may write the field again, or may only have filled it in once. Run kubectl ownership resolve with your inputs to see the choices";
   const retireCommand = composeRetireCommand([owner]);
   // kubectl takes over the managedFields entry of a client-side apply by itself, and plain `migrate` previews that.
-  // Helm does not take over kubectl's entry, so it needs `migrate --retire`.
-  if (kind === "clientSide" || (isHelm && owner.manager === helmManager))
-    return `An earlier client-side apply left this entry. Preview the takeover with ${isHelm && kind === "clientSide" ? retireCommand : "kubectl ownership migrate"}, or use ${force}`;
+  // Helm does not take over kubectl's entry, so it needs `migrate --retire`. An error does not show who wrote last.
+  if (kind === "clientSide")
+    return `If that client-side apply ran before your last deployment, preview the takeover with ${isHelm ? retireCommand : "kubectl ownership migrate"}. If it ran since, it is somebody's change: run kubectl ownership resolve with your inputs to see the choices`;
+  if (isHelm && owner.manager === helmManager)
+    return `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${force}`;
   const acceptance = objectKind === "Secret" ? "leave the field out" : "use the live value";
   if (role === "hand") return adviseOnManualEdit(force, acceptance);
   if (role !== "deployer") return `${capitalize(acceptance)}, or overwrite it with ${force}`;

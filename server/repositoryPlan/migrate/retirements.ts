@@ -22,6 +22,7 @@ import {
   findCommandHarm,
   isAnonymous,
   isRetirable,
+  isStillWriting,
   planRetirement,
   previewRetirement,
   type RetirementPreview,
@@ -105,7 +106,10 @@ function toRetiredObject(
     return namedEntries.length === 0 || applier.isExempt
       ? undefined
       : withoutCommand(namedEntries, `${describeUnknownApplier(applier)}. Name it with --field-manager`);
-  const entries = namedEntries.filter((entry) => isRetirable(snapshot, entry));
+  // The plan for a manager that is named says why it cannot be retired.
+  const entries = namedEntries.filter(
+    (entry) => isRetirable(snapshot, entry) || (managerName !== allManagers && isStillWriting(snapshot, entry)),
+  );
   if (entries.length === 0) {
     const isTakenForApplier =
       managerName !== allManagers &&

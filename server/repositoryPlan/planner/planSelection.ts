@@ -30,7 +30,7 @@ import type {
   RuleSettings,
   SessionOptions,
 } from "../../applyPlan/types/public.ts";
-import { buildFails, stalePatch } from "../../checks/rules/public.ts";
+import { buildFails } from "../../checks/rules/public.ts";
 import { isFullyTraced, type RenderedUnit, type Workspace } from "../../desiredState/catalog/public.ts";
 import {
   type ApplyUnit,
@@ -235,8 +235,7 @@ async function renderAndPlan(
         options.ignoresHints === true && renderedUnit.release !== undefined && severity === "hint" && !isDisputed;
       const findings = listFindings([untracedPlan]).filter((finding) => !isIgnored(finding));
       const needsTrials =
-        resolutions !== undefined &&
-        findings.some(({ isDisputed, code }) => isDisputed || (resolutions.mergesPatches && code === stalePatch.code));
+        resolutions !== undefined && (resolutions.mergesPatches || findings.some(({ isDisputed }) => isDisputed));
       const { links } = untracedPlan;
       // Most upgrades drop a key of a ConfigMap. If another unit needs it, the plan points at the ConfigMap's template.
       const hasLinksToLocate =

@@ -35,6 +35,8 @@ export interface RenderFacts {
   readonly unpassedPatches?: { readonly flags: readonly string[]; readonly pointers: readonly string[] };
   /** The JSON pointers that a patch changes by position alone, so that it may have changed another item. */
   readonly untestedPatchPointers?: readonly string[];
+  /** The JSON pointers of the keys that a patch takes out. */
+  readonly removedPointers?: readonly string[];
 }
 
 /** The `UnknownTemplateInput.name` of the values that a chart generates. */

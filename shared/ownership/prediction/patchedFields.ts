@@ -16,11 +16,22 @@ export function hasUntestedPatch(snapshot: Snapshot, path: FieldPath): boolean {
   return overlapsAny(snapshot, path, snapshot.renderFacts?.untestedPatchPointers ?? []);
 }
 
-function overlapsAny({ object, kind }: Snapshot, path: FieldPath, pointers: readonly string[]): boolean {
+/** Whether a patch takes the field, or a map around it, out of what the chart renders. */
+export function isRemovedByPatch(snapshot: Snapshot, path: FieldPath): boolean {
+  const pointers = snapshot.renderFacts?.removedPointers ?? [];
+  return pointers.length > 0 && pointers.some((pointer) => toOwnPointer(snapshot, path).startsWith(`${pointer}/`));
+}
+
+function overlapsAny(snapshot: Snapshot, path: FieldPath, pointers: readonly string[]): boolean {
   if (pointers.length === 0) return false;
+  const own = toOwnPointer(snapshot, path);
+  return pointers.some((pointer) => own.startsWith(`${pointer}/`) || pointer.startsWith(own));
+}
+
+/** The JSON pointer of a field as far as the object has it, and one key further. It ends with a slash. */
+function toOwnPointer({ object, kind }: Snapshot, path: FieldPath): string {
   const existingPath = findExistingPathPrefix(object.value, path, kind.type);
   const missing = path[existingPath.length];
   const keys = toKeyPath(object.value, existingPath, kind.type) ?? [];
-  const own = `${toJsonPointer(missing?.kind === "field" ? [...keys, missing.name] : keys)}/`;
-  return pointers.some((pointer) => own.startsWith(`${pointer}/`) || pointer.startsWith(own));
+  return `${toJsonPointer(missing?.kind === "field" ? [...keys, missing.name] : keys)}/`;
 }

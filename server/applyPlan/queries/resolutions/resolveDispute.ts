@@ -93,9 +93,7 @@ export async function resolveDispute(
     !passed.has(intent) && !failures.has(intent) && listProposals(dispute, intent).length > 0;
   const wanted = request.choose(finding);
   const listRisky = (): readonly Intent[] =>
-    [...passed]
-      .filter(([, { choice }]) => choice.proposal.hiddenPaths ?? findRefusedEffect(choice.effects, "recommended"))
-      .map(([intent]) => intent);
+    [...passed].filter(([, { choice }]) => isRisky(choice)).map(([intent]) => intent);
   const prematureIntents: readonly Intent[] =
     finding.isForceHarmless && findUndecidedConflict(objects) !== undefined ? ["keep-mine"] : [];
   const advise = (): AdvisedIntents =>
@@ -211,6 +209,11 @@ function isConsented({ hiddenPaths }: Proposal, finding: UnitDispute["finding"],
   if (hiddenPaths === undefined || isNamed === undefined) return true;
   const fields = finding.fields?.filter((field) => hiddenPaths.some((path) => pathsOverlap(path, field))) ?? [];
   return isNamed(fields.length > 0 ? { ...finding, fields } : finding);
+}
+
+/** A choice that the other manager's next write undoes again is not recommended either. */
+function isRisky({ proposal, effects, nextApply }: TriedChoice): boolean {
+  return (proposal.hiddenPaths ?? findRefusedEffect(effects, "recommended")) !== undefined || nextApply === "contested";
 }
 
 interface IntentLimits {

@@ -3,6 +3,7 @@
 import { equalPaths, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { fieldSetFromPaths } from "../../../../shared/fieldpath/set.ts";
 import { isAutoscaled } from "../../../../shared/ownership/consequences/controllers.ts";
+import { toServerSideApplier } from "../../../../shared/ownership/consequences/migration.ts";
 import { replicasPath } from "../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { copyFieldsFromLive } from "../../../../shared/ownership/model/ignoredFields.ts";
@@ -72,11 +73,18 @@ function simulateForgetting(
 }
 
 function simulateHandOver(snapshot: Snapshot, fields: readonly RemovedField[]): SimulatedAdvice | undefined {
+  const { applier, policy, scalerName } = snapshot;
+  if (applier.decided && applier.with === "helm3" && policy?.isCommand) {
+    // Helm 3 removes what its last release had, whoever owns it, so only a server-side upgrade can keep the count.
+    const serverSide = { ...snapshot, applier: { ...toServerSideApplier(applier), force: true } };
+    const advice = `${scalerName} takes over only after this reset. To avoid it, upgrade with Helm 4 and --server-side=true, for which kubectl ownership resolve gives one step to run first`;
+    return acceptAdvice(snapshot, serverSide, fields, { advice });
+  }
   // A controller may apply the old revision again at any time, which would undo the command.
-  const command = snapshot.policy?.isCommand
+  const command = policy?.isCommand
     ? planDisowning(snapshot, [replicasPath], (after) => !findDroppedFields(after).removed.some(isReplicaCount))
     : undefined;
-  const advice = `${snapshot.scalerName} takes over only after this reset. To avoid it, give up Helm's ownership of replicas first`;
+  const advice = `${scalerName} takes over only after this reset. To avoid it, give up Helm's ownership of replicas first`;
   return acceptAdvice(snapshot, runCommand(snapshot, command), fields, {
     advice,
     command: command && { ...command, runsFirst: true },

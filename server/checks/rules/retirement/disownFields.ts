@@ -11,6 +11,7 @@ import {
 } from "../../../../shared/fieldpath/set.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isEntryAdoptedByApplier } from "../../../../shared/ownership/owners/deployers.ts";
 import { findAppliersManagedFieldsEntry, isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
 import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { isHotfixOfOtherBranch } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
@@ -22,8 +23,8 @@ import type { EntryChange } from "./patches.ts";
 import { buildEntryPatch } from "./patches.ts";
 
 /**
- * Takes the fields out of the applier's own entry, so that a server-side apply does not remove them. Undefined if that
- * entry lacks one of them, or if `isSettled` rejects the snapshot after the patch.
+ * Takes the fields out of the entry that the applier has or adopts, so that a server-side apply does not remove them.
+ * Undefined if that entry lacks one of them, or if `isSettled` rejects the snapshot after the patch.
  */
 export function planDisowning(
   snapshot: Snapshot,
@@ -33,9 +34,12 @@ export function planDisowning(
   const { applier, live, object } = snapshot;
   const target = isSimulated(live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined || !applier.decided || applier.with !== "server-side") return undefined;
-  const entry = target.live.managedFields.find((candidate) => isApplyEntryOf(applier.manager, candidate));
-  if (entry?.apiVersion !== object.apiVersion || !paths.every((path) => hasAtOrBelow(entry.fields, path)))
-    return undefined;
+  const entry = target.live.managedFields.find(
+    (candidate) =>
+      (isApplyEntryOf(applier.manager, candidate) || isEntryAdoptedByApplier(snapshot, candidate)) &&
+      paths.every((path) => hasAtOrBelow(candidate.fields, path)),
+  );
+  if (entry?.apiVersion !== object.apiVersion) return undefined;
   const change = removeFields(entry, paths);
   const patch = change.kind === "remove" ? undefined : buildEntryPatch(snapshot, target.live, [change]);
   if (patch === undefined) return undefined;

@@ -51,14 +51,21 @@ import {
   findDeprecatedAlias,
   getEntryOutcome,
   isCurrentEntry,
+  isNewerThanLastApply,
   isWholeObjectKnown,
   type Leftover,
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
+import { readStoredValue } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
+import { isSameValue } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import { isLeftToItsManager } from "../../../../shared/ownership/prediction/history/handOver.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { listRefusedFields } from "../../../../shared/ownership/refusals/outcome.ts";
 import {
   type KubectlObjectTarget,
   toKubectlObjectTarget,
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import { describeForceDamage } from "../advice/force.ts";
@@ -107,18 +114,41 @@ export interface RetirementStep extends ReversiblePatch, StepEffects {
 }
 
 /**
- * Whether an entry can be retired: it is from an earlier apply of this manifest, by this deployer or another, or it is
- * anonymous.
+ * Whether an entry can be retired: it is from an earlier apply of this manifest, by this deployer or by another that has
+ * stopped, or it is anonymous.
  */
 export function isRetirable(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
   const { applier } = snapshot;
   if (!applier.decided || entry.subresource !== "" || isCurrentEntry(applier, entry)) return false;
+  if (isStillWriting(snapshot, entry)) return false;
   const role = getManagerRole(snapshot, entry);
   // kubectl merges a client-side entry into its own automatically, but only after a server-side apply that does not
   // conflict with the entry. So such an entry may still need retiring.
   const isMergedByKubectl = role !== "hand" && getEntryOutcome(snapshot, entry) === "migrated";
   return role === "own" || isMergedByKubectl || hasDeployedManifest(snapshot, entry) || isAnonymous(snapshot, entry);
 }
+
+/** Whether another manager has written since this deployer's last apply. After a retirement it would only come back. */
+export function isStillWriting(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
+  if (isSimulated(snapshot.live) || getManagerRole(snapshot, entry) === "own" || isAnonymous(snapshot, entry))
+    return false;
+  return isNewerThanLastApply(snapshot, entry) || getTakers(snapshot).has(entry);
+}
+
+/**
+ * The managers that have replaced a value in the tool's record of its last apply. Times have whole seconds, so they do
+ * not show a script that runs right after the apply.
+ */
+const getTakers = memoize((snapshot: Snapshot): ReadonlySet<ManagedFieldsEntry> => {
+  const ownFields = findCurrentEntry(snapshot)?.fields;
+  const { record } = findBase(snapshot);
+  if (ownFields === undefined || record === undefined) return new Set();
+  const taken = predict(snapshot).conflicts.filter(({ path, live = null }) => {
+    const applied = readStoredValue(snapshot, record, path);
+    return applied !== null && !has(ownFields, path) && !isSameValue(snapshot, path, applied, live);
+  });
+  return new Set(taken.flatMap(({ managers }) => managers));
+});
 
 /**
  * Whether an entry does not identify who set its fields, like that of a backup restore or `before-first-apply`. It may
@@ -158,6 +188,11 @@ function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEn
   // entries.
   const target = isSimulated(live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined) return giveUp("the live object is not known exactly enough to guard a patch");
+  const writer = entries.find((entry) => isStillWriting(snapshot, entry));
+  if (writer !== undefined)
+    return giveUp(
+      `${formatOwnerNames(snapshot, [writer])} has written since your last apply, so it is no former deployer. Stop it, and choose with kubectl ownership resolve`,
+    );
   if (!isWholeObjectKnown(snapshot))
     return giveUp(
       "what the next apply deletes is not known, because the file may be partial, is repeated, or has no schema",
@@ -252,7 +287,8 @@ function findWithheldFields(snapshot: Snapshot, live: LiveObject, entry: Managed
     } else if (isAtOtherVersion && !isLive) {
       harm = `leave it without a manager, since only ${entry.apiVersion} has it`;
     } else {
-      harm = describeRemovalHarm(snapshot, path);
+      const isLeft = getManagerRole(snapshot, entry) === "deployer" && isLeftToItsManager(snapshot, path);
+      harm = describeRemovalHarm(snapshot, path) ?? (isLeft ? "delete a field that your files leave to it" : undefined);
     }
     return harm === undefined ? [] : { path, harm };
   });

@@ -41,6 +41,7 @@ import {
 import { getManagerRole, hasDeployedManifest } from "../../owners/roles.ts";
 import { getManifestCompleteness, isDecisiveCopy, isPartialManifest } from "../completeness.ts";
 import { wasInFiles } from "../history/fieldBase.ts";
+import { isLeftToItsManager } from "../history/handOver.ts";
 import { predictObjectAfterApply, withoutFields } from "../predict.ts";
 import type { DiffRow } from "../threeWayDiff/rows.ts";
 import { listOmittedRows } from "../threeWayDiff/rows.ts";
@@ -118,9 +119,12 @@ export function getValueToKeep(snapshot: Snapshot, { path, live }: Leftover): Va
   return valueAtPath(withoutFields(liveObject, listInjectedCertificates(snapshot, path), type), path, type) ?? live;
 }
 
-/** The leftovers of earlier applies, by this deployer or another. */
+/** The leftovers of earlier applies, by this deployer or another. A field that the user has left to one is none. */
 export function findDeployerLeftovers(snapshot: Snapshot): readonly Leftover[] {
-  return findLeftovers(snapshot).filter(({ role }) => role !== "hand");
+  return findLeftovers(snapshot).filter(
+    ({ role, outcome, path }) =>
+      role !== "hand" && !(role === "deployer" && outcome === "stays" && isLeftToItsManager(snapshot, path)),
+  );
 }
 
 /** Whether the manifest is known to be all that the applier sends, with a schema that tells its list items apart. */

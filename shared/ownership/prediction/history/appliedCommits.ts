@@ -28,6 +28,12 @@ export interface AppliedVersions {
    * that changes no value, as after Take theirs, keeps the time of its managedFields entry.
    */
   readonly untimed: readonly { readonly manifest: Value; readonly laterWrite: ManagedFieldsEntry }[];
+  /** For each such write, and each without a time, the newest commit before it that fits the last write. */
+  readonly beforeLaterWrites: readonly {
+    readonly name: string;
+    readonly manifest: Value;
+    readonly laterWrite: ManagedFieldsEntry;
+  }[];
   /** Names the candidate commits for a message. Undefined if the last applied version may be none of them. */
   readonly evidence: string | undefined;
   /**
@@ -69,11 +75,17 @@ interface Search {
 }
 
 type Candidates = Pick<AppliedVersions, "candidates" | "evidence"> &
-  Partial<Pick<AppliedVersions, "successor" | "untimed" | "isDated" | "isContradicted" | "listAllVersions">>;
+  Partial<
+    Pick<
+      AppliedVersions,
+      "successor" | "untimed" | "beforeLaterWrites" | "isDated" | "isContradicted" | "listAllVersions"
+    >
+  >;
 
 export const nothingFound: Omit<AppliedVersions, "request"> = {
   candidates: [],
   untimed: [],
+  beforeLaterWrites: [],
   evidence: undefined,
   isDated: false,
   listAllVersions: () => undefined,
@@ -90,7 +102,11 @@ const recentCommitCount = 4;
 
 export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedVersions {
   const search: Search = { snapshot, history, unreadVersions: new Set(), unreadOrigins: new Set() };
-  const found = findByRevision(search) ?? { ...findByTime(search), untimed: listUntimedVersions(search) };
+  const found = findByRevision(search) ?? {
+    ...findByTime(search),
+    untimed: listUntimedVersions(search),
+    beforeLaterWrites: listCommitsBeforeLaterWrites(search),
+  };
   const { laterCommits, precedesLastWrite } = listCommitsSinceLastWrite(search);
   const laterVersions = laterCommits.flatMap(({ id }) => {
     const { manifest, isExact } = history.findVersion(id) ?? {};
@@ -145,6 +161,24 @@ function listUntimedVersions(search: Search): AppliedVersions["untimed"] {
     const wasSavedBefore = history.savedAt !== undefined && history.savedAt < time;
     const manifest = wasSavedBefore ? snapshot.object.value : commit && readManifest(search, commit.id);
     return isManifest(manifest) && fitsLastWrite(snapshot, manifest) ? { manifest, laterWrite } : [];
+  });
+}
+
+function listCommitsBeforeLaterWrites(search: Search): AppliedVersions["beforeLaterWrites"] {
+  const { snapshot, history } = search;
+  const write = findLastWrite(snapshot);
+  if (write === undefined || write.entry?.operation === "Update") return [];
+  return listWrites(snapshot).flatMap((laterWrite) => {
+    const time = readEntryTime(laterWrite) ?? Number.POSITIVE_INFINITY;
+    const isBetween = (commit: HistoryCommit): boolean =>
+      write.earliest <= commit.committedAt && getCreationTime(commit) <= time;
+    const commits = time > write.earliest ? history.commits.filter(isBetween).slice(0, recentCommitCount) : [];
+    for (const { id } of commits) {
+      const manifest = readManifest(search, id);
+      if (!isManifest(manifest)) break;
+      if (fitsLastWrite(snapshot, manifest)) return { name: nameCommit(id), manifest, laterWrite };
+    }
+    return [];
   });
 }
 

@@ -42,6 +42,7 @@ import {
   someKnownValue,
 } from "./earlierVersions.ts";
 import { findFormerItemPath } from "./formerKeys.ts";
+import { findKeptBase } from "./keptBase.ts";
 import { findLastWrite, hasNeverApplied, isSentAsWritten } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { isStoredAs } from "./threeWayMerge.ts";
@@ -62,8 +63,8 @@ export interface ProvenBase {
 
 export type FieldBase =
   | ProvenBase
-  /** `candidates` are the values that may be the base. */
-  | { readonly kind: "unproven"; readonly candidates: readonly Value[] };
+  /** `candidates` are the values that may be the base. `keptValue` is the one of `findKeptBase` among them. */
+  | { readonly kind: "unproven"; readonly candidates: readonly Value[]; readonly keptValue?: Value };
 
 export function findFieldBase(snapshot: Snapshot, path: FieldPath): FieldBase {
   const { applied, beforeHotfix } = findBaseFacts(snapshot, path);
@@ -346,6 +347,14 @@ function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
     ...manifests.map((manifest) => readStoredValue(snapshot, manifest, path)),
     ...listReplacedValues(snapshot, path),
   ];
+  const oldest = manifests.at(-1);
+  const kept = oldest && findKeptBase(snapshot, path, readStoredValue(snapshot, oldest, path));
+  if (kept && findIgnoredField(snapshot, path) === undefined) {
+    const { hasArrived, ...base } = kept;
+    return hasArrived && evidence !== undefined
+      ? { kind: "proven", ...base }
+      : { kind: "unproven", candidates: [base.value, ...candidates], keptValue: base.value };
+  }
   const [value = null] = candidates;
   const isAgreed =
     evidence !== undefined &&

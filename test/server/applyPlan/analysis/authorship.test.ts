@@ -794,3 +794,56 @@ test.each([
   expect(stdout.match(/(?<=\[)[a-z-]+(?=\]$)/gm) ?? []).toEqual(codes);
   expect(stdout).not.toMatch(/^ +[~+-] /m);
 });
+
+describe("a second hotfix of a field whose first one was kept by an apply that left no time", () => {
+  const createSettings = (level: string, lines: string) => ({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "web", namespace: "shop" },
+    data: { name: "web", level, conf: `${lines.replaceAll(" ", "\n#\n")}\n` },
+  });
+  const settingsFile = (level: string, lines: string): Files => ({
+    "web.yaml": stringify(createSettings(level, lines)),
+  });
+
+  /** `kept` is committed between the apply and the second hotfix, and `edited` is saved after both. */
+  async function resolve(kept: string, live: string, edited: string, flags = "") {
+    const settings = createSettings("trace", live);
+    const managedFields = [
+      createEntry("ci", "Apply", 0, { "f:data": { "f:name": {} } }),
+      createEntry("kubectl-edit", "Update", 2 * day, { "f:data": { "f:level": {}, "f:conf": {} } }),
+    ].map((entry) => ({ ...entry, apiVersion: "v1" }));
+    const metadata = { ...settings.metadata, uid: "1", creationTimestamp: toTimestamp(0), managedFields };
+    const repository = createRepository(stringify({ ...settings, metadata }));
+    repository.commit(-minute, settingsFile("info", "a=1 b=1 c=1"));
+    repository.commit(1.5 * day, settingsFile("debug", kept));
+    repository.save(settingsFile("debug", edited));
+    const line = `resolve -f web.yaml --live live/role.yaml --field-manager ci --server-side ${flags}`;
+    const { stdout } = await cli(line, { cwd: repository.root });
+    return { stdout, text: readFileSync(path.join(repository.root, "web.yaml"), "utf8") };
+  }
+
+  test("names no author, and calls nothing the user's edit", async () => {
+    const { stdout } = await resolve("a=2 b=1 c=1", "a=3 b=1 c=1", "a=2 b=1 c=1", "--verbose");
+    expect(stdout.match(/It is not known which side/g)).toHaveLength(2);
+    expect(stdout).not.toMatch(/your edit|edit of yours|You and they/);
+  });
+
+  test("is theirs if the cluster still has the first one", async () => {
+    const { stdout } = await resolve("a=2 b=1 c=1", "a=2 b=3 c=1", "a=2 b=1 c=1", "--verbose");
+    expect(stdout).toContain("They changed it, judging by commit");
+  });
+
+  test.each([
+    ["an edit since", "a=2 b=1 c=1"],
+    ["an edit that was committed with the first one, and never applied", "a=2 b=1 c=2"],
+  ])("merges with %s", async (_, kept) => {
+    const { text } = await resolve(kept, "a=3 b=1 c=1", "a=2 b=1 c=2", "--choose conf=merge --write");
+    expect(text).toBe(settingsFile("debug", "a=3 b=1 c=2")["web.yaml"]);
+  });
+
+  test("leaves a committed edit of other lines the user's own", async () => {
+    const { stdout } = await resolve("a=1 b=1 c=2", "a=3 b=1 c=1", "a=1 b=1 c=2");
+    expect(stdout).toMatch(/\[merge\].*\(recommended\)/);
+  });
+});

@@ -1,0 +1,78 @@
+/** What `resolve` leaves to do follows from the files and the cluster, and its advice from what comes next. */
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { manifest, printLive, setUp } from "../../support/resolve.ts";
+
+/** `times` has the hour of each manager's last write. */
+function setUpLive(text: string, liveText: string, times: Readonly<Record<string, number>> = {}) {
+  const workspace = setUp(text, liveText);
+  const object = JSON.parse(printLive(text, liveText));
+  Object.assign(object.metadata, { uid: "a1", resourceVersion: "7" });
+  for (const entry of object.metadata.managedFields) entry.time = `2026-01-10T0${times[entry.manager] ?? 1}:00:00Z`;
+  writeFileSync(path.join(workspace.root, "live.json"), JSON.stringify(object));
+  return workspace;
+}
+
+const settings = "kind: ConfigMap\ndata:\n  name: web\n  level: debug\n  mode: slow\n";
+const printSettings = (level: string, mode: string, more = ""): string =>
+  `data:\n  name: web # @ci\n  level: ${level}\n  mode: ${mode}\n${more}`;
+const hotfix = "debug # @kubectl-patch=Update";
+
+describe("a hotfix that the file has", () => {
+  test.each([
+    ["before the apply", hotfix],
+    ["after the apply", `${hotfix} @ci`],
+  ])("leaves a step %s, although nothing conflicts", async (_, level) => {
+    const { code, stdout } = await setUpLive(settings, printSettings(level, "slow # @ci")).run("resolve");
+    expect(stdout).toMatch(/1\. To make 1 kept field yours again \(ConfigMap web\), run.*: kubectl patch/);
+    expect(code).toBe(0);
+  });
+
+  test("leaves no step if a program shares it", async () => {
+    const { stdout } = await setUpLive(settings, printSettings("debug # @tuner=Update", "slow # @ci")).run("resolve");
+    expect(stdout).toContain("Nothing to resolve");
+  });
+
+  test("is freed beside Keep mine for another field", async () => {
+    const { runJson } = setUpLive(settings, printSettings(hotfix, "fast # @kubectl-edit=Update"));
+    expect((await runJson("resolve --choose mode=keep-mine")).steps).toMatchObject([
+      { kind: "command", isOptional: true },
+      { kind: "option" },
+    ]);
+  });
+
+  test("is freed by the same patch that removes an addition", async () => {
+    const { run } = setUpLive(settings, printSettings(hotfix, "slow # @ci", "  extra: a # @kubectl-patch=Update\n"));
+    const { stdout } = await run("resolve --choose extra=keep-mine --write");
+    expect(stdout).toMatch(/1\. To make 1 kept field yours again and remove .*\n {2}2\. Apply as usual\n/);
+  });
+});
+
+test("a take-over goes before a harmless force that would leave the next edit to conflict", async () => {
+  const variable = (more: string): string => `        env:\n        - name: POD\n${more}`;
+  const reference = "          valueFrom:\n            fieldRef: {fieldPath: metadata.name";
+  const text = manifest + variable(`${reference}}\n`);
+  const created = `${text.replace("kind: Deployment\n", "").replace(" # pinned", "").replace("name}", "name, apiVersion: v1}")}`;
+  const live = created.replace(/[^:\n]$/gm, "$& # @kubectl-create=Update");
+  const { fields } = await setUpLive(text, live).runJson("resolve --yes");
+  expect(fields).toMatchObject([{ chosen: "take-over" }]);
+});
+
+describe("another deployer", () => {
+  const live = "data:\n  name: web # @ci @helm\n  level: info # @helm\n  mode: slow # @ci @helm\n";
+  const listIntents = async (hour: number): Promise<readonly string[]> => {
+    const { fields } = await setUpLive(settings, live, { ci: 2, helm: hour }).runJson("resolve");
+    return fields[0].resolutions.map(({ intent }: { intent: string }) => intent);
+  };
+
+  test("is taken over only if it has not written since the last apply", async () => {
+    expect(await listIntents(1)).toContain("take-over");
+    expect(await listIntents(3)).not.toContain("take-over");
+  });
+
+  test("is not retired by name after such a write", async () => {
+    const { stdout } = await setUpLive(settings, live, { ci: 2, helm: 3 }).run("migrate --retire helm");
+    expect(stdout).toContain("has written since your last apply");
+  });
+});
