@@ -68,11 +68,14 @@ data:
     expect(await readRetries()).toBe("1 0");
   });
 
-  test("takes changed and new lines of a text beside its actions", async () => {
+  test("takes changed and new lines of a text beside its actions, in an object that a value switches on", async () => {
     const printTemplate = (lines: string): string =>
-      `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: proxy\ndata:\n  proxy.conf: |\n    owner {{ .Values.team }};\n${lines}  mode: plain\n`;
+      `{{- if .Values.proxy.enabled -}}\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: proxy\ndata:\n  proxy.conf: |\n    owner {{ .Values.team }};\n${lines}  mode: plain\n{{- end }}\n`;
     const { kubectl, run, read } = await installProject({
-      chart: { "templates/proxy.yaml": printTemplate("    timeout 30s;\n") },
+      chart: {
+        "values.yaml": "proxy:\n  enabled: true\n",
+        "templates/proxy.yaml": printTemplate("    timeout 30s;\n"),
+      },
       isPacked: false,
     });
     await kubectl(patchText("proxy", "proxy.conf", "owner books;\ntimeout 90s;\ngzip on;\n"));

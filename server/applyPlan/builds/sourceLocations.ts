@@ -28,6 +28,7 @@ import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { locateChartLine, toSourceLocation } from "../analysis/chartLines.ts";
 import { locateDocumentFindings } from "../analysis/locations.ts";
 import { locateFileAnchorKey } from "../analysis/removalFindings.ts";
+import { findOwnTemplate } from "../edits/strategies/templateLine.ts";
 import type { DocumentCache } from "../openFiles/documentCache.ts";
 import { findDocumentAt, type OpenFile, type YamlDocument } from "../openFiles/openFile.ts";
 import type { FileFinding, ObjectFinding, PlanFinding, RelatedLocation, UnitFinding } from "../types/findings.ts";
@@ -452,7 +453,8 @@ function describeFieldRemoval(traced: TracedFinding): string {
     return "remove this entry and patch the field out";
   if (build.release === undefined && object.chartEntry === undefined)
     return writtenBy === undefined ? "remove the field with a patch" : "remove the field where it is used";
-  if (object.sources.get("")?.isDeclaration !== true) return "remove the field from the template";
+  if (object.sources.get("")?.isDeclaration !== true || findOwnTemplate(build, object) !== undefined)
+    return "remove the field from the template";
   const patchMethod = describeHowToResolveByPatch(traced);
   return patchMethod === undefined
     ? "set a chart value that switches the field off"

@@ -13,9 +13,18 @@ import { overlaps, printPath, writeAt } from "../paths.ts";
 import { ProductFailure, toFailure } from "../play/history.ts";
 import { readObjects, toContent, updateObject } from "../play/objects.ts";
 import { expandSharedParts } from "../play/sharedParts.ts";
-import { carryOutIn, listOptions } from "../play/steps.ts";
+import { toError } from "../play/site.ts";
+import { listOptions } from "../play/steps.ts";
 import { describeHotfix, drawHotfix, type Hotfix, hasHotfix, type Leaf, listLeaves } from "./hotfixes.ts";
-import { askProduct, commitEarlier, deployProject, type Project, renderProject, runIn } from "./project.ts";
+import {
+  askProduct,
+  commitEarlier,
+  deployProject,
+  type Project,
+  renderProject,
+  runIn,
+  runProductOn,
+} from "./project.ts";
 import { editSourceLine, findSourceLine, hasLaterValue, type SourceLine } from "./sourceLines.ts";
 
 export interface Tally {
@@ -78,8 +87,10 @@ async function playRound(game: Game, name: string): Promise<void> {
   const isOf = ({ object, path }: Pick<Hotfix, "object" | "path">, field: Field): boolean =>
     isSameObject(toObjectName(object), field.object) &&
     (field.fields ?? [field.path]).some((other) => overlaps(other, printPath(path)));
+  const unlisted = await findUnlistedChoices(game, fields);
   const choices = fields.flatMap((field) => {
-    const offered = (intent: Intent): boolean => field.resolutions.some((one) => one.intent === intent);
+    const offered = (intent: Intent): boolean =>
+      field.resolutions.some((one) => one.intent === intent) || (intent === "take-theirs" && unlisted.includes(field));
     const keeping = (["take-theirs", "merge"] as const).find(offered);
     // What the server changes along with a hotfix, such as a default, is not the user's to keep.
     const own = hotfixes.filter((hotfix) => isOf(hotfix, field));
@@ -92,12 +103,15 @@ async function playRound(game: Game, name: string): Promise<void> {
     return offered(intent) ? { field, intent } : [];
   });
   const flags = choices.map(({ field, intent }) => `--choose=${field.id}=${intent}`);
-  const { steps, consequences } = await askProduct<ResolveReport>(project, ["resolve", ...flags], options);
   const before = await readLive();
+  // A report masks what may be secret, so the product writes the files itself.
+  const { steps, consequences } = await askProduct<ResolveReport>(project, ["resolve", "--write", ...flags], options);
   const fixCount = choices.filter(({ intent }) => intent !== "keep-mine").length;
   tally.fixes += fixCount;
-  const error = await carryOutIn(project.folder, steps, (line) => runIn(project, ["sh", "-c", line]));
-  if (error !== undefined) throw new ProductFailure("step-fails", error);
+  for (const { command } of steps.filter((step) => step.kind === "command")) {
+    const error = toError(await runIn(project, ["sh", "-c", command]));
+    if (error !== undefined) throw new ProductFailure("step-fails", `${error} in: ${command}`);
+  }
   options.push(...listOptions(steps, "later"));
   await deployOrThrow(
     game,
@@ -139,6 +153,18 @@ async function playRound(game: Game, name: string): Promise<void> {
     lines.filter((line) => !isLeft(line)),
     readLive,
   );
+}
+
+/** A menu leaves out a post-renderer beside a lighter choice, and `--choose` can still ask for it. */
+async function findUnlistedChoices({ project, options }: Game, fields: readonly Field[]): Promise<readonly Field[]> {
+  const found: Field[] = [];
+  for (const field of fields) {
+    const intents = field.resolutions.map(({ intent }) => intent);
+    if (intents.includes("take-theirs") || !intents.includes("leave")) continue;
+    const { code } = await runProductOn(project, ["resolve", `--choose=${field.id}=take-theirs`], options);
+    if (code <= 1) found.push(field);
+  }
+  return found;
 }
 
 /** A draw that the server refuses, or that changes a field of an earlier one, is replaced by another. */
@@ -208,7 +234,7 @@ async function playLaterEdits(
       error !== undefined
         ? severity === "error"
         : code === "stale-patch"
-          ? file === line.file
+          ? file === line.file || file.endsWith("/patches.yaml")
           : other !== undefined && other !== "" && overlaps(other, path),
     );
     tally.laterEdits++;

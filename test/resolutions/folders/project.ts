@@ -73,14 +73,21 @@ export async function deployProject(project: Project, options: readonly string[]
   return toError(await runIn(project, [...project.command, ...options]));
 }
 
+export function runProductOn(
+  { stage, folder, environment, command }: Project,
+  args: readonly string[],
+  options: readonly string[],
+): Promise<ProgramResult> {
+  const line = [...args, "-o", "json", "--", ...command, ...options, `--kubeconfig=${environment.KUBECONFIG}`];
+  return runInProcess(stage, folder, environment, line);
+}
+
 export async function askProduct<Report>(
   project: Project,
   args: readonly string[],
   options: readonly string[],
 ): Promise<Report> {
-  const { stage, folder, environment, command } = project;
-  const line = [...args, "-o", "json", "--", ...command, ...options, `--kubeconfig=${environment.KUBECONFIG}`];
-  const { stdout, stderr, code } = await runInProcess(stage, folder, environment, line);
+  const { stdout, stderr, code } = await runProductOn(project, args, options);
   if (!stdout.startsWith("{"))
     throw new ProductFailure("resolve-fails", `exit code ${code} of ${args.join(" ")}: ${stderr}`);
   return JSON.parse(stdout);

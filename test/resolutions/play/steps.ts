@@ -1,8 +1,6 @@
 /** Carries out the edits and commands of a report, as a program would that has only the JSON. */
-
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ProgramResult } from "../../cluster/runProgram.ts";
 import { writeFiles } from "../../controllers/folders.ts";
 import type { Position, Step, TextEdit } from "../model.ts";
 import { run, type Site } from "./site.ts";
@@ -33,29 +31,22 @@ export function applyEdits(text: string, edits: readonly TextEdit[]): string {
 
 /** Returns what went wrong. */
 export async function carryOutSteps(site: Site, steps: readonly Step[]): Promise<string | undefined> {
-  // A status write between the report and its commands must not invalidate them.
-  if (steps.some(({ kind }) => kind === "command")) await writeStatuses(site);
-  return carryOutIn(site.folder, steps, (line) => run(site, "sh", ["-c", line]));
-}
-
-export async function carryOutIn(
-  folder: string,
-  steps: readonly Step[],
-  runLine: (line: string) => Promise<ProgramResult>,
-): Promise<string | undefined> {
   const editSteps = steps.filter((step) => step.kind === "edit");
   for (const file of new Set(editSteps.map((step) => step.file))) {
     if (/^\/|^\.\.|\.tgz/.test(file)) return `the user cannot edit ${file}`;
-    const path = join(folder, file);
+    const path = join(site.folder, file);
     const edits = editSteps.flatMap((step) => (step.file === file ? step.edits : []));
     try {
-      writeFiles(folder, { [file]: applyEdits(existsSync(path) ? readFileSync(path, "utf8") : "", edits) });
+      writeFiles(site.folder, { [file]: applyEdits(existsSync(path) ? readFileSync(path, "utf8") : "", edits) });
     } catch (error) {
       return `${file}: ${error}`;
     }
   }
-  for (const { command } of steps.filter((step) => step.kind === "command")) {
-    const { code, stderr } = await runLine(command);
+  const commands = steps.filter((step) => step.kind === "command");
+  // A status write between the report and its commands must not invalidate them.
+  if (commands.length > 0) await writeStatuses(site);
+  for (const { command } of commands) {
+    const { code, stderr } = await run(site, "sh", ["-c", command]);
     if (code !== 0) return `${stderr.trim()} in: ${command}`;
   }
   return undefined;

@@ -27,6 +27,7 @@ import { searchEdit } from "../search.ts";
 import { haveSameFlags } from "../strategies/listValues.ts";
 import { dependsOnOrder } from "../strategies/mergePatch.ts";
 import { strategies } from "../strategies/strategies.ts";
+import { findOwnTemplate } from "../strategies/templateLine.ts";
 import { haveSameStructure } from "../strategies/textStructure.ts";
 import { listValuesLocations } from "../strategies/valuesLocation.ts";
 import type { PendingChange } from "./fieldChange.ts";
@@ -104,7 +105,7 @@ function listOverrideEffects(
   if (rendered === undefined || onlyAddsTo(rendered, field.live)) return [];
   const [before, after] = [unit, edited].map(({ rendering }) => rendering.probeValues?.());
   if (before === undefined || after === undefined) return [];
-  const isOthersChart = object.sources.get("")?.isDeclaration === true;
+  const isOthersChart = findOwnTemplate(unit, object) === undefined;
   const listOwnKeys = ({ passed, given, defaults }: ValuesProbe): readonly string[] =>
     [...passed, ...given, ...(isOthersChart ? [] : defaults.values())]
       .filter(({ value }) => value !== null && value !== "")
@@ -175,19 +176,15 @@ function findReorderedList(
     });
 }
 
-function describeMissingEdit(
-  unit: RenderedUnit,
-  { chartEntry, sources }: RenderedObject,
-  { live }: FieldChange,
-): string {
+function describeMissingEdit(unit: RenderedUnit, object: RenderedObject, { live }: FieldChange): string {
   const { release } = unit;
   const verb = live === undefined ? "removes" : "sets";
-  if (release === undefined && chartEntry === undefined)
+  if (release === undefined && object.chartEntry === undefined)
     return `no edit of the kustomization was found that ${verb} it. Add a patch yourself`;
   if (release !== undefined && listValuesLocations(unit, []).length === 0)
     return "the release has no values of its own that can be edited";
   const places = [
-    ...(sources.get("")?.isDeclaration ? [] : ["the template"]),
+    ...(findOwnTemplate(unit, object) === undefined ? [] : ["the template"]),
     ...(release?.flags.some((flag) => flag.startsWith("--set")) ? ["your --set flags"] : []),
   ];
   const nextStep = places.length === 0 ? "" : `. Change ${places.join(" or ")} yourself`;

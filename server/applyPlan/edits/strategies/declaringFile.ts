@@ -9,7 +9,7 @@ import type { RenderedObject } from "../../../desiredState/render/public.ts";
 import type { Candidate, EditedText } from "../candidate.ts";
 import { toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";
-import { isInOwnChart } from "./templateLine.ts";
+import { findOwnTemplate } from "./templateLine.ts";
 import { transferChange } from "./transferChange.ts";
 
 /** Limits the YAML documents in which an edit is tried, since verifying each edit renders the unit. */
@@ -28,10 +28,10 @@ export function listDeclaringFileEdits(
   const { release, rendering } = unit;
   const { type } = snapshot.kind;
   const origin = object.sources.get("");
-  const fileText = origin && rendering.files.get(origin.file);
-  if (origin === undefined || fileText === undefined || origin.isDeclaration || object.chartEntry !== undefined)
+  const file = release !== undefined ? findOwnTemplate(unit, object) : origin?.isDeclaration ? undefined : origin?.file;
+  const fileText = rendering.files.get(file ?? "");
+  if (origin === undefined || file === undefined || fileText === undefined || object.chartEntry !== undefined)
     return [];
-  if (release !== undefined && !isInOwnChart(unit, object, origin.file)) return [];
   const rendered = valueAtPath(object.value, change.path, type);
   // Do not add a field to the template if the release has its own values: other releases may share the chart.
   if (rendered === undefined && (release?.values.length ?? 0) > 0) return [];
@@ -53,7 +53,7 @@ export function listDeclaringFileEdits(
     );
     const editedText = setValueInYamlText(text, start, [], editedDocument);
     const restoredText = editedText && restoreActions(editedText);
-    return restoredText ? [{ file: origin.file, text: restoredText }] : [];
+    return restoredText ? [{ file, text: restoredText }] : [];
   });
   return edits.slice(0, maxDocuments);
 }

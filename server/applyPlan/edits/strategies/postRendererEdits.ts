@@ -33,7 +33,7 @@ import { extendMergePatch } from "./mergePatch.ts";
 import { appendPatch } from "./overlayPatch.ts";
 import { printMarkedPatch } from "./overrideMarks.ts";
 import { readYamlDocuments, toPatchTarget } from "./targets.ts";
-import { hasOwnTemplate } from "./templateLine.ts";
+import { findOwnTemplate, hasOwnTemplate } from "./templateLine.ts";
 
 /** Whether the release has a post-renderer of ours, or can get one. */
 export function canPatchAfterRendering({ unit, rendering: { postRenderer } }: RenderedUnit): boolean {
@@ -56,10 +56,10 @@ export function describePatchPlace(unit: RenderedUnit, object: RenderedObject | 
 }
 
 /** Says why an object of the user's own chart gets a patch, if that is because its template is generated. */
-function mentionGeneratedTemplate({ rendering }: RenderedUnit, object: RenderedObject | undefined): string {
-  const origin = object?.sources.get("");
-  return origin !== undefined && !origin.isDeclaration && isGeneratedFile(rendering.files.get(origin.file))
-    ? ` (${explainGeneratedFile(origin.file)}: to need no patch, make this change in its source)`
+function mentionGeneratedTemplate(unit: RenderedUnit, object: RenderedObject | undefined): string {
+  const file = object && findOwnTemplate(unit, object);
+  return file !== undefined && isGeneratedFile(unit.rendering.files.get(file))
+    ? ` (${explainGeneratedFile(file)}: to need no patch, make this change in its source)`
     : "";
 }
 

@@ -29,7 +29,8 @@ export function findOwnTemplateLine(
 ): OwnTemplateLine | undefined {
   const line = source?.writtenBy ?? source;
   const text = line && unit.rendering.files.get(line.file);
-  if (line?.key === undefined || text === undefined || !isInOwnChart(unit, object, line.file)) return undefined;
+  if (line?.key === undefined || text === undefined || findOwnTemplate(unit, object) === undefined) return undefined;
+  if (!isWithin(line.file, unit.release?.chart ?? "")) return undefined;
   const isOwnLine = [name, `"${name}"`, `'${name}'`].includes(text.slice(line.key.start, line.key.end));
   return isOwnLine ? { file: line.file, text, key: line.key, value: line.value } : undefined;
 }
@@ -39,10 +40,18 @@ export function findLineAt(unit: RenderedUnit, object: RenderedObject, keys: Key
   return findOwnTemplateLine(unit, object, object.sources.get(toJsonPointer(keys)), String(keys.at(-1)));
 }
 
-/** Whether a file belongs to the object's chart, and that chart is neither fetched nor packed. */
-export function isInOwnChart({ release }: RenderedUnit, object: RenderedObject, file: string): boolean {
-  const isLocal = release !== undefined && release.remote === undefined;
-  return isLocal && !object.sources.get("")?.isDeclaration && isWithin(file, release.chart);
+/**
+ * The template that prints the object, unless its chart is fetched or packed. The object's own source does not tell
+ * that, since it may be the value that switches the object on.
+ */
+export function findOwnTemplate({ release }: RenderedUnit, { sources }: RenderedObject): string | undefined {
+  if (release === undefined || release.remote !== undefined) return undefined;
+  return ["/kind", "/apiVersion", ""]
+    .flatMap((pointer) => sources.get(pointer) ?? [])
+    .find(
+      ({ file, isDeclaration, writtenBy, packedLine }) =>
+        !isDeclaration && (writtenBy ?? packedLine) === undefined && isWithin(file, release.chart),
+    )?.file;
 }
 
 /**
@@ -50,10 +59,10 @@ export function isInOwnChart({ release }: RenderedUnit, object: RenderedObject, 
  * does not wait for a new version of the chart.
  */
 export function hasOwnTemplate(unit: RenderedUnit, object: RenderedObject): boolean {
-  const file = object.sources.get("")?.file ?? "";
+  const file = findOwnTemplate(unit, object);
   const { identity } = unit.release ?? {};
   const waitsForVersion = identity !== undefined && identity.versionSuffix !== "revision";
-  return isInOwnChart(unit, object, file) && !isGeneratedFile(unit.rendering.files.get(file)) && !waitsForVersion;
+  return file !== undefined && !isGeneratedFile(unit.rendering.files.get(file)) && !waitsForVersion;
 }
 
 /** A line's value without its quotes and its comment. `start` is its offset in the template. */
