@@ -39,6 +39,21 @@ ${resources}`;
     expect(await readSpec(`${namespace}-new`)).toBe(live);
   });
 
+  test("loses and gains items of a list that has a condition", async () => {
+    const printChart = (first: string, last: string): Files =>
+      createChart("isVerbose: true\n", {
+        container: `          args:\n${first}            {{- if .Values.isVerbose }}\n            - -v\n            {{- end }}\n${last}`,
+      });
+    const item = (text: string): string => `            - ${text}\n`;
+    const chart = printChart(item("serve") + item("--fast"), item("--port=80"));
+    const { kubectl, run, read } = await installProject({ chart, isPacked: false });
+    await kubectl(patchContainer("replace", "/args", ["serve", "-v", "--port=81", "--trace"]));
+    expect(await run(takeTheirs)).toMatchObject({ code: 0 });
+    expect(read("web/templates/web.yaml")).toBe(
+      printChart(item("serve"), item("--port=81") + item("--trace"))["templates/web.yaml"],
+    );
+  });
+
   test("reads a literal of a loop from the entry, and lets 0 through", async () => {
     const template = `{{- range .Values.queues }}
 ---

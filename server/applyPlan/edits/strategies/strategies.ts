@@ -10,6 +10,7 @@ import { guessLoopValues, listLoopRemovals } from "./loopValues.ts";
 import { listOverlayEdits } from "./overlayEdits.ts";
 import { guessTextStructures } from "./structuredTexts.ts";
 import { listAnnotationEdits } from "./templateAnnotation.ts";
+import { guessTemplateItems } from "./templateItems.ts";
 import { guessTemplateLiterals } from "./templateLiterals.ts";
 import { listTemplateValueEdits } from "./templateValues.ts";
 import { listTracedEdits } from "./tracedEdits.ts";
@@ -36,6 +37,7 @@ export const strategies: readonly Strategy[] = [
   { set: (change) => change.searchOmission() },
   { set: guessDeclaringFileEdits, omit: listDeployerPatches },
   { set: guessTemplateLiterals, omit: listTemplateEdits },
+  { set: guessTemplateItems },
   { set: listAnnotationEdits },
   { set: listTemplateValueEdits },
 ];

@@ -2,6 +2,7 @@
 
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
+import { endOfLine, startOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
@@ -86,4 +87,14 @@ export function findPrintedField(
     if (printed !== undefined) return depth === keys.length ? printed : { ...printed, fixedItems: [] };
   }
   return undefined;
+}
+
+/** The offset of the dash that starts a list item, if the template of its `list` has it. */
+export function findItemDash({ sources }: RenderedObject, keys: KeyPath, list: OwnTemplateLine): number | undefined {
+  const source = sources.get(toJsonPointer(keys));
+  const { file, value } = source?.writtenBy ?? source ?? {};
+  if (value === undefined || file !== list.file) return undefined;
+  const start = startOfLine(list.text, value.start);
+  const indent = /^ *(?=- )/.exec(list.text.slice(start, endOfLine(list.text, start)))?.[0];
+  return indent === undefined || start < list.key.start ? undefined : start + indent.length;
 }

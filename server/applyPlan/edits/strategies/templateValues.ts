@@ -5,7 +5,6 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import type { Value, ValueList } from "../../../../shared/fieldpath/value.ts";
 import { asMap, isCollection, isList, listAt, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
@@ -29,7 +28,7 @@ import { listEnclosingEntries } from "./loopEntries.ts";
 import type { MergedValues } from "./mergedValues.ts";
 import { readMergedValues } from "./mergedValues.ts";
 import type { OwnTemplateLine } from "./templateLine.ts";
-import { findLineAt, hasOwnTemplate, readTemplateValue } from "./templateLine.ts";
+import { findItemDash, findLineAt, hasOwnTemplate, readTemplateValue } from "./templateLine.ts";
 
 /** An edit of a template. */
 interface Extension {
@@ -188,12 +187,11 @@ function addItems(unit: RenderedUnit, object: RenderedObject, keys: KeyPath, wan
   const { column, end = 0 } = (line && readBlock(unit, line)) ?? {};
   if (line === undefined || column === undefined || !equalValues(items.toSpliced(index, 0, ...added), wanted))
     return undefined;
-  const next = object.sources.get(toJsonPointer([...keys, index]));
-  const { file, value: range } = next?.writtenBy ?? next ?? {};
-  const isBetween = index > 0 && range !== undefined && file === line.file;
-  const offset = isBetween
-    ? startOfLine(line.text, range.start)
-    : findNextLineStart(line.text, index === 0 ? line.key.start : end);
+  const nextDash = index > 0 ? findItemDash(object, [...keys, index], line) : undefined;
+  const offset =
+    nextDash === undefined
+      ? findNextLineStart(line.text, index === 0 ? line.key.start : end)
+      : startOfLine(line.text, nextDash);
   return addEntries({ line, offset, column }, String(keys.at(-1)), added);
 }
 
