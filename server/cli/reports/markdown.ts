@@ -105,7 +105,9 @@ export function printMarkdown(
       describeOpenChanges(run.plans, run.changedFiles) !==
     "";
   const isAtRest = run.plans.every(({ decision }) => (decision?.verdict ?? "no-sync") === "no-sync");
-  const isEmpty = run.isComplete && !hasActions && isAtRest && items.every(({ topic }) => topic === "notes");
+  const lossLines = [...describeLossOfRun(run), ...describeAcceptedLossesOfRun(run)];
+  const hasOnlyNotes = lossLines.length === 0 && items.every(({ topic }) => topic === "notes");
+  const isEmpty = run.isComplete && !hasActions && isAtRest && hasOnlyNotes;
   const headline = printHeadline(run, countOf, options.changedSince !== undefined || run.preexisting !== undefined);
   const otherClusters = describeOtherClusters(run.plans);
   const caveats = [run.caveat, describeWrongCluster(run.plans), otherClusters && `Not checked: ${otherClusters}`]
@@ -124,7 +126,7 @@ export function printMarkdown(
     ...verdicts,
     ...sections,
     ...describeOldGaps(run),
-    ...[...describeLossOfRun(run), ...describeAcceptedLossesOfRun(run)].map(toCodeSpan),
+    ...lossLines.map(toCodeSpan),
   ];
   if (isEmpty) paragraphs.push(emptyPlanMarker);
   return `${paragraphs.join("\n\n")}\n`;

@@ -99,7 +99,13 @@ function listUnitSites(unit: ApplyUnit): readonly Site[] {
   const folder: readonly Site[] =
     entryFile === declaredAt.file && deployer ? [] : [{ file: entryFile, pattern: "folder" }];
   if (source.kind !== "chart") return [...folder, declaration];
-  if (unit.declaration !== undefined) return [declaration, ...folder];
+  if (unit.declaration !== undefined) {
+    // The parent reports a reinstall too. A declaration outside its folder is in a base, which other overlays share.
+    const [overlay] = unit.parent?.source.kind === "kustomization" ? listUnitSites(unit.parent) : [];
+    if (overlay === undefined) return [declaration, ...folder];
+    const isInOverlay = isWithin(declaredAt.file, path.dirname(overlay.file));
+    return [...(isInOverlay ? [declaration, overlay] : [overlay, declaration]), ...folder];
+  }
   const valuesFiles = source.release.values.filter((one) => typeof one === "string");
   return [...valuesFiles.toReversed().map((file): Site => ({ file, pattern: "file" })), ...folder, declaration];
 }

@@ -7,8 +7,10 @@ import { appendFileSync, existsSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
+import { createProjectConfigs } from "../../../server/io/files/projectConfig.ts";
 import { cli } from "../../support/cli.ts";
 import { fluxKustomization, toYaml } from "../../support/environments.ts";
+import { folderWith } from "../../support/folder.ts";
 import type { Repository } from "../../support/repository.ts";
 import { createHistory, type Tree } from "../../support/reviewedHistory.ts";
 
@@ -154,4 +156,48 @@ test("an entry with an object hides any other finding of that object only", asyn
   const change = { "shop/first.yaml": undefined, "shop/second.yaml": undefined };
   const { findings } = await readJson(createHistory(before, { ...change, ...ignoring("object: ConfigMap first") }));
   expect(findings.map(({ object }) => object?.name)).toEqual(["second"]);
+});
+
+test("a possible loss that is out of scope is in the last line", async () => {
+  const list = (tag: string): string => `resources: [web.yaml, "https://git.example.com/other/base?ref=${tag}"]\n`;
+  const entries = [{ id: "shop_uploads__PersistentVolumeClaim", v: "v1" }];
+  const labels = { "kustomize.toolkit.fluxcd.io/name": "shop", "kustomize.toolkit.fluxcd.io/namespace": "flux-system" };
+  const live = toYaml(
+    { ...fluxKustomization("shop", "shop"), status: { inventory: { entries } } },
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "uploads", namespace: "shop", labels } },
+  );
+  const { root: cwd } = createHistory(
+    {
+      "flux.yaml": base["flux.yaml"],
+      "shop/web.yaml": configMap("web"),
+      "shop/kustomization.yaml": list("v1"),
+      "live.txt": live,
+    },
+    { "shop/kustomization.yaml": list("v2") },
+  );
+  const run = (flags: string) => cli(`check -R -f shop --live live.txt --changed-since HEAD${flags}`, { cwd });
+  expect((await run("")).code).toBe(1);
+  const { code, stdout } = await run(" --out-of-scope not-fetched");
+  expect([code, stdout.split("\n").at(-2)]).toEqual([
+    0,
+    "Accepted possible loss: PVC shop/uploads (--out-of-scope or the setting outOfScope).",
+  ]);
+});
+
+test("an entry for a values file accepts the loss in that release only", async () => {
+  const releases = ["prod", "staging"].map(
+    (name) => `- {path: chart/**, release: app-${name}, namespace: shop, values: ${name}.yaml}\n`,
+  );
+  const entry = "- {path: staging.yaml, ignores: [{code: removes-object, object: PVC scratch, reason: meant}]}\n";
+  const { root } = folderWith({ [configFile]: `paths:\n${releases.join("")}${entry}` });
+  const configs = createProjectConfigs(
+    () => undefined,
+    () => [root],
+  );
+  await configs.refresh([root], undefined);
+  const listed = configs.listReleasesOfConfig(path.join(root, configFile));
+  expect(listed.map(({ name, rules }) => [name, rules.ignores?.[0]?.object])).toEqual([
+    ["app-prod", undefined],
+    ["app-staging", { name: "PVC scratch", line: 4 }],
+  ]);
 });
