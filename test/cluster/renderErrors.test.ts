@@ -52,7 +52,7 @@ test.each([
   [
     "an inline patch that is taken for a file",
     "resources: [secret.yaml]\npatchesStrategicMerge: ['data: {pw: canary2}']\n",
-    "not checked",
+    "no such file",
   ],
   [
     "a replacement beyond a value",
@@ -110,14 +110,10 @@ test.each([
 });
 
 test.each<[string, string, Readonly<Record<string, string>>]>([
-  [
-    "kubectl",
-    "will fail if it is deployed: ",
-    { "app/kustomization.yaml": "secretGenerator: [{name: db, literals: [a=b, a=c]}]\n" },
-  ],
+  ["kubectl", "will fail: ", { "app/kustomization.yaml": "secretGenerator: [{name: db, literals: [a=b, a=c]}]\n" }],
   [
     "helm",
-    "Not checked: ",
+    "not checked: ",
     {
       "app/kustomization.yaml": "helmGlobals: {chartHome: .}\nhelmCharts: [{name: chart, releaseName: db}]\n",
       "app/chart/Chart.yaml": "apiVersion: v2\nname: chart\nversion: 1.0.0\n",

@@ -145,7 +145,8 @@ export async function listKustomizationFiles(
   try {
     const { root, files, leftOut } = await readKustomizationTree(folder, { top: rootFolder });
     return leftOut === undefined || canRenderWithoutRemotes(root)
-      ? { files: [...files.keys()] }
+      ? // A generator may read a binary file, which is no input to check.
+        { files: [...files].flatMap(([file, text]) => (text.includes("\0") ? [] : file)) }
       : { problem: leftOut.refusal.message, code: "remote" };
   } catch (error) {
     if (error instanceof RenderError) return { problem: error.refusal.message, code: error.refusal.code };

@@ -66,6 +66,11 @@ test("a replacement may read a CRD, although CRDs are otherwise kept from kustom
   });
 });
 
+test("a generator may read a binary file", async () => {
+  const result = await check("configMapGenerator: [{name: logo, files: [logo.png]}]\n", { "app/logo.png": "PNG\0\0" });
+  expect(result).toMatchObject({ isRefused: false, passes: true });
+});
+
 const flux = `apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata: {name: app, namespace: flux-system}

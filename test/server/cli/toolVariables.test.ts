@@ -42,6 +42,12 @@ test.each<[line: string, variables: Variables, target: string, files?: Variables
   ["--helmfile helmfile.yaml", {}, "/own"],
   ["--helmfile helmfile.yaml", { HELM_NAMESPACE: "shop" }, "/own"],
   ["--helmfile helmfile.yaml", { HELMFILE_NAMESPACE: "shop" }, "/shop"],
+  [
+    "--helmfile helmfile.yaml",
+    { HELMFILE_NAMESPACE: "shop" },
+    "/shop",
+    { "helmfile.yaml": release.replace("own", 'own, values: ["{{ .Release.Namespace }}.yaml"]'), "shop.yaml": "{}" },
+  ],
   ["-f helmfile.yaml", { HELMFILE_NAMESPACE: "shop" }, "/shop"],
   ["--helmfile helmfile.yaml", { HELMFILE_KUBE_CONTEXT: "live", HELM_KUBECONTEXT: "other" }, "live/own"],
   [

@@ -5,7 +5,7 @@ import { asMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../.
 import type { ApplyDeclaration } from "../../../io/files/public.ts";
 import { isVersionInRange } from "../../../io/remoteSources/public.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
-import { type LocatedValue, locateKey } from "../../render/locatedValues.ts";
+import { assembleLocatedMap, getFields, type LocatedValue, locateKey } from "../../render/locatedValues.ts";
 import { throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";
 import {
   convertSetParameter,
@@ -118,7 +118,7 @@ export async function renderRelease(
   const writtenEntry = state.releases.find((item) => equalValues(item.value, declaration.value));
   // The release is missing from the state if a later document of the helmfile replaces the list of releases.
   if (writtenEntry === undefined) return { rendering: { objects: [], files: new Map() } };
-  const releaseEntry = withoutUnusedOptions(restoreStringScalars(writtenEntry));
+  const releaseEntry = withCommonNamespace(withoutUnusedOptions(restoreStringScalars(writtenEntry)), state);
   const { value } = releaseEntry;
   const name = stringAt(value, "name") ?? declaration.name;
   const settings = state.settings.value;
@@ -128,10 +128,7 @@ export async function renderRelease(
     return { rendering: { objects: [], files: new Map() } };
   const target = {
     name,
-    namespace:
-      stringAt(settings, "namespace") ||
-      expandReleasePlaceholders(stringAt(value, "namespace") ?? "", value) ||
-      undefined,
+    namespace: expandReleasePlaceholders(stringAt(value, "namespace") ?? "", value) || undefined,
     contexts: listContexts(value, state),
   };
   if (isUninstalled(value)) return renderUninstall(target, releaseEntry, state, workspace);
@@ -225,6 +222,14 @@ async function renderUninstall(
     valuesPolicy: "reset",
     upgradeFlags,
   });
+}
+
+/** The helmfile's namespace replaces the release's, also in `{{ .Release.Namespace }}`. */
+function withCommonNamespace(releaseEntry: LocatedValue, { settings }: HelmfileState): LocatedValue {
+  const namespace = fieldAt(settings, "namespace");
+  return namespace?.value
+    ? assembleLocatedMap(new Map(getFields(releaseEntry)).set("namespace", namespace), releaseEntry)
+    : releaseEntry;
 }
 
 /** Counterparts in Go: `ApplyOverrides`, `ExecuteTemplates` and `kubeConnectionFlags`. */
