@@ -274,6 +274,34 @@ test("the workflow without credentials plans a fork's chart bump on its merge co
   ]);
 });
 
+test("every recipe passes a new memory limit in a vendor's chart, which has a claim and keeps a password", async () => {
+  const charts = await startChartRepository();
+  const password = `{{ dig "data" "password" (randAlphaNum 8 | b64enc) (lookup "v1" "Secret" .Release.Namespace "cache") }}`;
+  const annotations = `annotations: {checksum: '{{ include (print .Template.BasePath "/login.yaml") . | sha256sum }}'}`;
+  charts.publish("cache", "1.0.0", {
+    "templates/data.yaml": claim.replace("name: data", "name: cache"),
+    "templates/login.yaml": object("Secret", "cache", `data:\n  password: ${password}\n`),
+    "templates/limits.yaml": object("ConfigMap", "cache", "data:\n  memory: {{ .Values.memory }}\n"),
+    "templates/replica.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: replica\n  ${annotations}\n`,
+  });
+  const entry = `{path: deploy/cache.yaml, release: cache, namespace: vendor, chart: "${charts.url}/cache", version: 1.0.0}`;
+  const configuration = readFileSync(path.join(repository.root, ".field-ownership.yaml"), "utf8");
+  commitOnBase({ ".field-ownership.yaml": `${configuration}- ${entry}\n`, "deploy/cache.yaml": "memory: 256Mi\n" });
+  const base = repository.git("rev-parse", "HEAD").trim();
+  const install = `helm install cache cache --repo ${charts.url} -f deploy/cache.yaml -n vendor --create-namespace`;
+  expect(await runScript(install, { KUBECONFIG: cluster.kubeconfig })).toMatchObject({ code: 0 });
+  repository.write("deploy/cache.yaml", "memory: 512Mi\n");
+  repository.commit();
+
+  for (const steps of [undefined, parse(findDocumentedBlock("on: pull_request")).jobs.plan.steps]) {
+    const { code, summary } = await runWorkflow(await startGithub(), { "changed-since": base }, steps, { base });
+    expect(code, summary).toBe(0);
+    expect(summary).toContain("512Mi");
+  }
+  const { code, stderr } = await runGitlabJob({ CI_MERGE_REQUEST_DIFF_BASE_SHA: base });
+  expect(code, stderr).toBe(0);
+});
+
 test("the GitLab job passes on the default branch, and its log says why a merge request fails", async () => {
   expect(parse(findDocumentedBlock("codequality:"))["apply-plan"].rules).toContainEqual({
     if: "$CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH",

@@ -64,6 +64,7 @@ import {
   staysAsLive,
 } from "../../checks/rules/public.ts";
 import { adviseOnOtherCluster, type NotCheckedReason } from "../../desiredState/deployers/public.ts";
+import { deniedSecretInputName } from "../../desiredState/render/public.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../liveState/releases.ts";
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../types/plannedObject.ts";
@@ -396,8 +397,15 @@ function explainNotChecked(snapshot: Snapshot, { uncertain, unknownInput }: Fina
     return { cause: "unsupported", reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
   if (kind.schemaSource === "deduced")
     return { cause: "no-schema", reason, nextStep: "Provide its CustomResourceDefinition" };
-  const inputStep = renderFacts?.unknownInputs?.find(({ name }) => name === unknownInput)?.nextStep;
-  if (inputStep !== undefined) return { cause: "unknown-input", reason, nextStep: inputStep };
+  const input = renderFacts?.unknownInputs?.find(({ name }) => name === unknownInput);
+  if (input?.name === deniedSecretInputName && !input.decidesExistence)
+    return {
+      cause: "unknown-input",
+      kinds: ["Secret"],
+      reason,
+      nextStep: `Ask for permission to get Secrets, or accept this with ${describeScopeFlag("Secret")}`,
+    };
+  if (input?.nextStep !== undefined) return { cause: "unknown-input", reason, nextStep: input.nextStep };
   // Suggest the deployer's own dry run. A dry run by this tool would not help, since it would send the same rendering
   // with the same unknown fields.
   if (policy?.advice?.dryRunCommand !== undefined && renderFacts?.unknownInputs)

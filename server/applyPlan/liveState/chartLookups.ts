@@ -7,7 +7,7 @@
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import type { LookupRequest } from "../../desiredState/render/public.ts";
+import { deniedSecretAnswer, type LookupRequest } from "../../desiredState/render/public.ts";
 import type { Cluster, ClusterKind, ClusterTarget, HelmCapabilities } from "../../io/cluster/ports.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 
@@ -59,6 +59,7 @@ async function readObject(request: LookupRequest, sources: LookupSources): Promi
     return stringAt(savedObject, "apiVersion") === key.apiVersion ? savedObject : undefined;
   const answer = await cluster?.get(target, key, signal);
   if (answer?.state === "absent") return new Map();
+  if (answer?.state === "denied" && key.kind === "Secret") return deniedSecretAnswer;
   return answer?.state === "live" ? answer.object : undefined;
 }
 

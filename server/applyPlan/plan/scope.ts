@@ -12,8 +12,12 @@ export function applyScope(plan: Plan, listAccepted: (file: string) => readonly 
     const accepted = listAccepted(file);
     return accepted.includes(cause) || (kinds.length > 0 && kinds.every((kind) => accepted.includes(kind)));
   }
-  const isAcceptedObject = ({ action, notChecked, object, file }: PlannedObject): boolean =>
-    action === "notChecked" && notChecked !== undefined && isAccepted({ ...notChecked, kinds: [object.kind] }, file);
+  const isAcceptedObject = ({ action, notChecked, object, file, removal }: PlannedObject): boolean =>
+    action === "notChecked" &&
+    notChecked !== undefined &&
+    // An object may be unknown only because of another kind, as when its chart looks up a Secret.
+    (isAccepted({ ...notChecked, kinds: [object.kind] }, file) ||
+      (removal === undefined && isAccepted(notChecked, file)));
   const isAcceptedGap = (gap: Gap): boolean => isAccepted(gap, gap.file);
   if (!plan.objects.some(isAcceptedObject) && !plan.gaps.some(isAcceptedGap)) return plan;
   return {

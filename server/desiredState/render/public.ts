@@ -15,13 +15,14 @@ export { type DeclaredRelease, toDeclaredRelease } from "./declaredRelease.ts";
 export { createDisablingValueFinder, type DisablingChartValue } from "./helm/disablingValue.ts";
 export { plansHooks } from "./helm/hooks.ts";
 export { ownLineCondition, restoreOwnValues } from "./helm/lookedUpFields.ts";
-export { unservedApiAnswer } from "./helm/lookups.ts";
+export { deniedSecretAnswer, unservedApiAnswer } from "./helm/lookups.ts";
 export type { LookupRequest } from "./helm/model.ts";
 export { installsCrds, type Release, type UpgradeFlags, type ValuesSource } from "./helm/release.ts";
 export { findEditedRepeatedBlock } from "./helm/repeatedBlocks.ts";
 export { createSharedHelmRuns } from "./helm/sharedRuns.ts";
 export { listKeptFields } from "./helm/standIns.ts";
 export { adviseOnStoredValues } from "./helm/storedValues.ts";
+export { deniedSecretInputName } from "./helm/unknownInputs.ts";
 export {
   type FlagAssignment,
   findFlagAssignment,

@@ -11,6 +11,7 @@ import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { TaintedTemplateBody } from "./taint.ts";
 import type { TemplateAction } from "./templateSyntax.ts";
 import {
+  deniedSecretInputName,
   listLookupTaintedBodies,
   lookupCallPattern,
   lookupInputName,
@@ -37,7 +38,8 @@ export async function findLookupGuard(
     (inputs.lookups?.hasWithheldSecret ? [] : objects)
       .filter(
         ({ value, unknownInputs }) =>
-          hasSecretKind(value) && unknownInputs?.some(({ name }) => name === lookupInputName),
+          hasSecretKind(value) &&
+          unknownInputs?.some(({ name }) => name === lookupInputName || name === deniedSecretInputName),
       )
       .map(({ template }) => findTemplate(inputs.chart, template)?.name),
   );

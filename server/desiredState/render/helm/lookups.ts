@@ -23,6 +23,8 @@ import { parseHelmOutput } from "./yaml.ts";
  * missing kind in a served version.
  */
 export const unservedApiAnswer = "unserved";
+/** The answer for a Secret that the user may not read. The call stays unanswered. */
+export const deniedSecretAnswer = "denied";
 /**
  * The template code for `unservedApiAnswer`: an empty map, as `lookup` would return once the CRD is installed. The
  * space distinguishes it from an ordinary `(dict)`.
@@ -64,9 +66,10 @@ interface LookupAnswer {
   readonly secretEntries?: readonly SecretEntry[];
   /** Set for a Secret that the chart may not read, or for which stand-ins would not do. */
   readonly isWithheld?: true;
+  readonly isSecretDenied?: true;
 }
 
-type ReadResult = Pick<LookupAnswer, "key" | "code" | "secretEntries">;
+type ReadResult = Pick<LookupAnswer, "key" | "code" | "secretEntries" | "isSecretDenied">;
 
 /** Each request costs a run of Helm. A chart that makes more gets no answers at all. */
 const maxRequests = 20;
@@ -241,6 +244,7 @@ async function readAnswer(key: string, read: LookupReader): Promise<ReadResult> 
   const answer =
     extra === undefined ? await read({ apiVersion, kind, namespace, name }).catch(() => undefined) : undefined;
   if (answer === unservedApiAnswer) return { key, code: unservedApiCode };
+  if (answer === deniedSecretAnswer) return { ...unanswered, isSecretDenied: true };
   if (!isMap(answer)) return unanswered;
   const standIns = kind === "Secret" ? insertStandIns(answer) : undefined;
   const code = printTemplateValue(standIns?.secret ?? answer);
@@ -298,9 +302,11 @@ function rewriteCalls(
   const entriesPerSecret = answers.flatMap(({ secretEntries, isWithheld }) =>
     secretEntries && !isWithheld ? [secretEntries] : [],
   );
+  const unanswered = answers.filter(({ code, isWithheld }) => code === undefined || isWithheld);
   return {
     edits,
     actions,
+    lacksOnlySecrets: unanswered.length > 0 && unanswered.every(({ isSecretDenied }) => isSecretDenied),
     unserved: findUnservedLookup(calls, answers),
     secretEntries: entriesPerSecret.length > 0 ? entriesPerSecret.flat() : undefined,
     hasWithheldSecret: answers.some(({ isWithheld }) => isWithheld),

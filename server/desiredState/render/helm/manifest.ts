@@ -169,11 +169,12 @@ function toIdleHook(chart: Chart, { locatedValue: { value }, template }: HelmObj
   return { key: { apiVersion, kind, namespace, name }, file, range };
 }
 
-function createLookupGuardGap({ chart }: HelmInputs, { template, action }: LookupGuard): RenderProblem {
+function createLookupGuardGap({ chart, lookups }: HelmInputs, { template, action }: LookupGuard): RenderProblem {
   const { name, ...location } = locateInTemplate(chart, template, { start: action.start, end: action.end });
   return {
     ...createRenderGap(location, `Helm may fail: a check in ${name} depends on a lookup that was not answered`),
     kinds: [],
+    ...(lookups?.lacksOnlySecrets && { isSecretDenied: true }),
   };
 }
 
@@ -328,7 +329,8 @@ async function renderOutput(
       attemptEdits === stubbedEdits
         ? unansweredLookupMessage
         : `${reason}; ${explainHelmFailure(result.stderr, inputs).message}`;
-    const gap = createRenderGap(chart.declaredAt, message);
+    const isSecretDenied = inputs.lookups?.lacksOnlySecrets && taintedInputs.every(({ kind }) => kind === "lookup");
+    const gap = { ...createRenderGap(chart.declaredAt, message), ...(isSecretDenied && { isSecretDenied }) };
     const leftOut = [{ ...gap, kinds: [], ...(attemptEdits === installLikeEdits && { isUpgradeOnly: true as const }) }];
     return { ...retryResult, edits: attemptEdits, errors, notes, leftOut };
   }

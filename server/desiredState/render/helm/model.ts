@@ -56,6 +56,8 @@ export interface AnsweredLookups {
   readonly secretEntries?: readonly SecretEntry[] | undefined;
   /** Whether a Secret was kept from the chart for another reason than that it could not be read. */
   readonly hasWithheldSecret?: boolean;
+  /** Whether all requests without an answer are for Secrets that the user may not read. */
+  readonly lacksOnlySecrets?: boolean;
 }
 
 export interface UnservedLookup extends Record<"apiVersion" | "kind" | "template", string> {

@@ -50,6 +50,8 @@ export interface UnknownChartInput {
 }
 
 export const lookupInputName = "what the chart looks up in the cluster";
+/** Takes the place of `lookupInputName` if nothing else is missing, so that `--out-of-scope Secret` can accept it. */
+export const deniedSecretInputName = "a Secret that the chart looks up and you may not read";
 export const lookupCallPattern: RegExp = /(?<![\w.$])lookup\b/g;
 const nowCallPattern = /(?<![\w.$])now\b/g;
 /** 402 days, an hour, a minute and a second later, every part of a printed time is different. */
@@ -89,7 +91,8 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
     taintedInputs.push({ ...input, variation, bodies: analyzeTaint(templates, isTaintSource, isConditionFalse) });
   }
 
-  if (release.operation !== "template") addInputIfUsed(lookupCallPattern, { kind: "lookup", name: lookupInputName });
+  const lookupName = inputs.lookups?.lacksOnlySecrets ? deniedSecretInputName : lookupInputName;
+  if (release.operation !== "template") addInputIfUsed(lookupCallPattern, { kind: "lookup", name: lookupName });
   if ((release.operation ?? "upgrade") === "upgrade" && release.revision === undefined)
     addInputIfUsed(/\.Release\.Revision\b/, { kind: "time", name: "the release's revision" });
   // No taint analysis is needed: probe.ts finds the dependent fields by rendering with a different chart version.
