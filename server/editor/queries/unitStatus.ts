@@ -15,6 +15,7 @@ import {
   formatNotChecked,
   getUnitName,
   getVerdict,
+  isForOtherCluster,
   listSkippedDocuments,
   prefixUnitName,
 } from "../../applyPlan/plan/public.ts";
@@ -206,6 +207,8 @@ function combineOverlayStatuses(
   otherStatuses: readonly UnitStatus[],
 ): PlanStatus | undefined {
   const overlays = listUnitStatuses(context, file, candidates);
+  if (overlays.every(({ plan }) => isForOtherCluster(plan)))
+    return describePlanStatus(overlays.map(({ plan }) => plan));
   if (overlays.every(({ verdict }) => verdict === undefined)) return explainSkippedFile(context, file);
   const statuses = [...overlays, ...otherStatuses.filter(({ plan }) => getVerdict([plan]).outcome === "notChecked")];
   const labels = statuses
