@@ -143,7 +143,7 @@ export interface Preview {
   /** The files in which the edits add a `lookup`, so that a template reads a value from the cluster. */
   readonly lookupFiles: readonly string[];
   /** Set if an edit has a value that reports hide. `hidePlan` also finds one that a patch only repeats. */
-  readonly writesHiddenValue?: true;
+  readonly writesHiddenValue?: boolean;
   readonly commands: readonly PlannedCommand[];
   readonly options: readonly OptionText[];
   readonly effects: readonly ObjectEffects[];

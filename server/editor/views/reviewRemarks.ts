@@ -9,7 +9,7 @@ import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.t
 import { capitalize, formatCount } from "../../../shared/util/text.ts";
 import { describeCaveats } from "../../applyPlan/queries/public.ts";
 import type { Resolution, ReviewedDispute, ReviewNotice } from "../../applyPlan/types/public.ts";
-import { droppedEditWords, type RemovalCost } from "../../checks/resolutions/public.ts";
+import { droppedEditWords, hiddenValueWarning, type RemovalCost } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 
 function findChosen({ finding: { dispute } }: ReviewedDispute): Resolution | undefined {
@@ -35,7 +35,11 @@ export function listWarnings(reviewed: ReviewedDispute): readonly string[] {
     .flatMap(({ consequences }) => consequences)
     .filter((consequence) => fields.some((field) => pathsOverlap(field, consequence.path)))
     .flatMap((consequence) => describeHarm(consequence, reviewed, chosen) ?? []);
-  return [...harms, ...(chosen.dropsEdit ? [droppedEditWords.remark] : [])].map(capitalize);
+  return [
+    ...harms,
+    ...(chosen.dropsEdit ? [droppedEditWords.remark] : []),
+    ...(chosen.writesHiddenValue ? [hiddenValueWarning] : []),
+  ].map(capitalize);
 }
 
 /** Undefined for a value that is only replaced with another, since the lines show both. */
@@ -71,7 +75,8 @@ export function listRowRemarks(
       ...describeEdits(member, chosen),
       ...describeNewFiles(member, chosen),
       ...describeCommands(chosen),
-      ...describeCaveats({ ...chosen, dropsEdit: false }),
+      // These two are warnings.
+      ...describeCaveats({ ...chosen, dropsEdit: false, writesHiddenValue: false }),
     ];
   });
   const reversions = members.flatMap(({ finding }) =>

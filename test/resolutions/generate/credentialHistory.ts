@@ -14,7 +14,7 @@ function drawChanges(random: Random, tool: ToolName): Changes {
   const theirs = candidates.filter((cell) => cell === first || hasChance(random, 35));
   const writer = drawWriter(random, tool, "edits-by-hand", first);
   // This flag has one value, which must be theirs alone.
-  const editable = candidates.filter(({ name }) => name !== "api.args.token");
+  const editable = candidates.filter(({ name }) => name !== "checkout.args.token");
   return {
     writers: theirs.map(({ name }) => ({ ...writer, cell: name })),
     edits: editable.filter(() => hasChance(random, 12)).map(({ name }) => name),

@@ -88,8 +88,8 @@ const login: Subject = {
 
 const containerPath = ["spec", "template", "spec", "containers", named("api")];
 
-const api: Subject = {
-  name: "api",
+const checkout: Subject = {
+  name: "checkout",
   weight: 1,
   create(id) {
     const container = {
@@ -135,4 +135,4 @@ const api: Subject = {
   },
 };
 
-export const credentialSubjects: readonly Subject[] = [login, api];
+export const credentialSubjects: readonly Subject[] = [login, checkout];

@@ -22,7 +22,7 @@ import type { Remark, TrialResult } from "./trial.ts";
 
 const drawnIntents: readonly Intent[] = ["take-theirs", "take-theirs", "merge", "merge", "keep-mine"];
 
-type Skipped = "commands" | "options" | "nothing";
+type Skipped = "commands" | "force" | "nothing";
 
 interface Promised {
   readonly cell: Cell;
@@ -101,7 +101,7 @@ async function playChoices(present: Present, drawn: readonly Choice[], skipped: 
   if (stepError !== undefined) failures.push({ kind: "step-fails", text: stepError });
   if (skipped === "nothing")
     failures.push(...judge("partial-write", await site.deployer.render(site, listOptions(steps, "later"))));
-  const error = await site.deployer.deploy(site, skipped === "options" ? [] : listOptions(steps, "first"));
+  const error = await site.deployer.deploy(site, listOptions(steps, skipped === "force" ? "later" : "first"));
   if (error !== undefined && skipped === "nothing" && succeeds) failures.push({ kind: "apply-fails", text: error });
   failures.push(...judge("intent-not-met", await readLiveObjects(site), error !== undefined || skipped !== "nothing"));
   const isRefusal = error !== undefined;
@@ -134,7 +134,7 @@ export async function playCredentials(stage: Stage, history: History): Promise<P
       restoreFolder(first.site.folder, first.files);
     }
     choices = drawChoices(first.site, report);
-    results.push(await playChoices(first, choices, history.seed % 2 === 0 ? "commands" : "options"));
+    results.push(await playChoices(first, choices, history.seed % 2 === 0 ? "commands" : "force"));
     results.push(await playChoices((await restore(first)) ? first : await playAnew(), choices, "nothing"));
   } catch (error) {
     results.push({ failures: [toFailure(error)], remarks: [] });

@@ -6,7 +6,9 @@ import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { allClear } from "../../support/allClear.ts";
 import { cli } from "../../support/cli.ts";
+import { folderWith } from "../../support/folder.ts";
 import { answering, live, manifest, printLive, printOpenDefinition, setUp } from "../../support/resolve.ts";
+import { createSavedObject } from "../../support/savedObjects.ts";
 
 const settled = manifest.replace("  replicas: 2\n", "");
 const settledLive = live.replace(/ {2}replicas.*\n/, "").replace("app:2 # @kubectl-set=Update", "app:1 # @ci");
@@ -322,4 +324,22 @@ describe("a port whose number was changed by hand", () => {
       expect.objectContaining({ intent: "take-theirs", recommended: false, laterEdit: "conflicts" }),
     );
   });
+});
+
+test.each(["info", "debug"])("a writer of one key is not taken for the applier if the file has %s", async (level) => {
+  const createLive = (name: string, manager: string, data: object) => {
+    const fieldsV1 = { "f:data": Object.fromEntries(Object.keys(data).map((key) => [`f:${key}`, {}])) };
+    const object = createSavedObject("v1", "ConfigMap", name, { data }, { [manager]: fieldsV1 });
+    return JSON.stringify(object).replace('"uid"', '"creationTimestamp":"2025-01-01T00:00:00Z","uid"');
+  };
+  const print = (name: string, data: string): string =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: shop}\ndata: {${data}}\n`;
+  const { root } = folderWith({
+    "k8s/web.yaml": print("web", `level: ${level}, a: x, b: x, c: x`),
+    "k8s/other.yaml": print("other", "a: x"),
+    "live/web.json": createLive("web", "debug-toggle", { level: "debug" }),
+    "live/other.json": createLive("other", "ci", { a: "x" }),
+  });
+  const { stdout } = await cli("check -f k8s --live live -o json", { cwd: root });
+  expect(JSON.parse(stdout).objects).toMatchObject([{ as: { manager: "ci" } }, { as: { manager: "ci" } }]);
 });

@@ -136,7 +136,7 @@ export function describeCaveats({
   mayWidenAccess,
 }: Resolution): readonly string[] {
   const remarks = [
-    writesHiddenValue && hiddenValueWarning,
+    writesHiddenValue ? hiddenValueWarning : undefined,
     removalCost?.isAccessRule ? "decides access, so check what a new cluster allows without it" : undefined,
     mayWidenAccess && !removalCost?.isAccessRule ? "may allow more access" : undefined,
     dropsEdit ? droppedEditWords[isEditKnown ? "remark" : "doubtfulRemark"] : undefined,

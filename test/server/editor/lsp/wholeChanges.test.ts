@@ -44,7 +44,7 @@ test("Take theirs on a text with a password opens the review, which writes the w
 
   const review = await chooseInReview(editor, { uri }, { "data.app.properties": "take-theirs" });
   expect(review.rows[0]).toMatchObject({ hasHiddenValue: true });
-  expect(review.rows[0]?.remarks.join()).toContain("may be a credential");
+  expect(review.rows[0]?.warnings.join()).toContain("may be a credential");
   expect(JSON.stringify(review.rows)).not.toContain("planted");
   expect(review.files.map(applyFileEdits)).toEqual([printManifest("planted-Pw-4711", 40)]);
   expect(review.verdict.outcome).toBe("succeeds");
