@@ -6,7 +6,7 @@
 
 import { serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { endsInMergeKey, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { endsInMergeKey, equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
 import { hasChildren, isTruthy } from "../../../shared/fieldpath/value.ts";
@@ -14,6 +14,7 @@ import type { Intent } from "../../../shared/intents.ts";
 import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
 import { predictStateAfter } from "../../../shared/ownership/consequences/stateAfter.ts";
 import { differsOnlyInNotation, findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
+import { replicasPath } from "../../../shared/ownership/model/defaults.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { isSelfConflict } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
@@ -31,7 +32,7 @@ import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { areChartCrdInstallers } from "../rules/advice/chartCrds.ts";
-import { hasInstanceKey, willBeFilled } from "../rules/advice/filledFields.ts";
+import { hasInstanceKey } from "../rules/advice/filledFields.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { isWebhookFailurePolicy } from "../rules/advice/installOnly.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
@@ -148,7 +149,8 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (dispute.leftovers[0]?.outcome === "dropped")
     return behavior === "rewrites" && !dropsOwnEdit(dispute, "leave", false) ? ["leave"] : [];
   // The chart hands the field to an autoscaler in the upgrade that moves it to server-side apply.
-  if (dispute.leftovers[0]?.outcome === "adopted" && willBeFilled(snapshot, field)) return ["leave"];
+  const isHandedToScaler = snapshot.scalerName !== undefined && equalPaths(field.path, replicasPath);
+  if (dispute.leftovers[0]?.outcome === "adopted" && isHandedToScaler) return ["leave"];
   if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (needsUsersJudgement(dispute)) return [];
   const harmlessForce = findHarmlessForce(dispute);

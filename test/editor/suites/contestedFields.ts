@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import { keepMine, remove, takeOver, takeTheirs } from "../../support/intentLabels.ts";
 import {
+  chooseQuickFix,
   findings,
   inTheme,
   listHandOverNotes,
@@ -169,6 +170,19 @@ export const contestedFieldSteps: Tests = {
     await showsVerdict("The cluster has what you chose");
     await closeReview();
     await vscode.workspace.fs.delete(workspaceFile("unfreed"), { recursive: true });
+  },
+
+  "Keep mine for an added variable shows its step until that has run": async () => {
+    await writeFile("added/web.yaml", deployment.replace("moved", "added"));
+    await runInShell("kubectl apply --server-side -f added && kubectl set env deployment/added DEBUG=1");
+    const document = await open("added/web.yaml");
+    await chooseQuickFix(document, "name: web", keepMine, "added-variable");
+    const command = await acceptReviewAndCopy("Copy the command");
+    await picture("added-variable-steps");
+    await runInShell(command);
+    await showsVerdict("The cluster has what you chose");
+    await closeReview();
+    await vscode.workspace.fs.delete(workspaceFile("added"), { recursive: true });
   },
 
   "a choice that edits an overlay shows that file at the edit, where Undo takes it back": async () => {
