@@ -166,10 +166,11 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
   const listObjectsInCluster = (
     { file, rendering, release }: UnitBuild,
     { path = "" }: OpenFile,
+    isWhole = release !== undefined,
   ): readonly ObjectInCluster[] =>
     documentCache.listSummaries(file.parts).flatMap(({ key }, index) => {
       const object = rendering.objects[index];
-      const isEvidence = release !== undefined || hasFieldSetInFile(object, path);
+      const isEvidence = isWhole || hasFieldSetInFile(object, path);
       return isEvidence ? { live: live.answer(file.target, key), value: object?.value ?? null } : [];
     });
 
@@ -186,10 +187,13 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
         ({ build, isAppliedAlone }) => build && isAppliedAlone?.(listObjectsInCluster(build, file)),
       );
       const units = innerUnits.length === 0 ? outerUnits : toCandidates([...innerUnits, ...outerUnits]);
-      const candidates = listBuilds(units, "candidate").map((build) => ({
+      const candidateBuilds = listBuilds(units, "candidate");
+      // A base's kustomization may set no field. All objects of its overlays are evidence then.
+      const setsNoField = candidateBuilds.every((build) => listObjectsInCluster(build, file).length === 0);
+      const candidates = candidateBuilds.map((build) => ({
         build,
         deployer: build.deployer,
-        objects: listObjectsInCluster(build, file),
+        objects: setsNoField ? listObjectsInCluster(build, file, true) : listObjectsInCluster(build, file),
         isOtherCluster: placements.findOtherCluster(build.file) !== undefined,
       }));
       const remaining = selectOverlaysOfCluster(candidates);

@@ -91,3 +91,21 @@ test("if the cluster does not tell, a finding is shown once, and one click bring
   await edited.lensesWith("Take theirs");
   expect(await edited.getSquiggles(shared)).toHaveLength(1);
 });
+
+test("a base's kustomization has no lens for an overlay of which the cluster has nothing", async () => {
+  const repository = repositoryWith({
+    "base/kustomization.yaml": "resources: [shared.yaml]\n",
+    [shared]: configMap("shared", "level: info"),
+    "prod/kustomization.yaml": "resources: [../base]\nnamespace: shop\n",
+    "stage/kustomization.yaml": "resources: [../base]\nnamespace: stage\n",
+  });
+  const cluster = startWatchedCluster();
+  cluster.apply(configMap("shared", "level: info"));
+  const { editor, open, getStatus, getLenses } = await editRepository(repository, cluster.wireOptions);
+  await open("base/kustomization.yaml");
+  await editor.until(
+    () => getStatus("base/kustomization.yaml"),
+    (status) => status?.icon === "unchanged",
+  );
+  expect(await getLenses("base/kustomization.yaml")).toEqual([]);
+});
