@@ -9,7 +9,8 @@ import type { Rule } from "../rule.ts";
 /**
  * The live object has no `managedFields`, so its first server-side apply conflicts on every value that it changes.
  * Either the object predates field tracking, or its entries were removed. The first apply assigns all existing fields
- * to `before-first-apply`.
+ * to `before-first-apply`. Flux then takes that entry over, and so do kubectl and Argo CD after a client-side apply,
+ * which [deletes the fields](removes-field.md) that the file lacks.
  *
  * An object in a dump without `managedFields` may have lost them only when it was saved, which `--show-managed-fields`
  * prevents. For such an object the severity is information, and only where the file changes a value.
