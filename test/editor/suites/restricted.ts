@@ -42,7 +42,8 @@ export const run: () => Promise<void> = suite({
   "an untrusted workspace is compared with its own saved live objects": async () => {
     const document = await open("shop/storefront.yaml");
     await eventually("its conflicts", () => findings(document).length === 4);
-    assert.doesNotMatch(await hover(document, "replicas:", "kube-controller-manager"), /command:|Drop field/);
+    assert.match(await hover(document, "replicas:", "kube-controller-manager"), /\[Compare\]\(command:/);
+    assert.doesNotMatch(await hover(document, "kind: Deployment", "Apply will fail"), /command:/);
   },
 
   "an untrusted workspace fetches no credentials and contacts no cluster": async () => {
