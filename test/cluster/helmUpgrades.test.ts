@@ -61,7 +61,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   test("deletes what the chart no longer renders, unless it is kept", async () => {
     const extras = [
       configMap("kept\n  annotations: {helm.sh/resource-policy: keep}"),
-      configMap("rescued"),
+      claim("rescued"),
       object("v1", "Secret", "token", "stringData: {token: planted-secret}"),
       gadget("old", "{size: 1}"),
     ];

@@ -7,11 +7,13 @@ import type { SeverityByRuleCode } from "../../shared/ownership/model/snapshot.t
  * cases.
  */
 export function expectActionable(
-  { code, severity, advice, verdict, certainty, message }: Finding,
+  { code, severity, advice, verdict, certainty, message, dataLoss }: Finding,
   levels: SeverityByRuleCode = {},
 ): void {
   if (code in levels) return;
-  if (severity === "error" || severity === "warning") expect(advice, `${code} needs advice: ${message}`).toMatch(/\S/);
+  const isHarmlessDeletion = code === "removes-object" && !dataLoss;
+  if (severity === "error" || (severity === "warning" && !isHarmlessDeletion))
+    expect(advice, `${code} needs advice: ${message}`).toMatch(/\S/);
   if (["fails", "failsServerSide", "failsEvenForced"].includes(verdict) && certainty.kind === "certain")
     expect(severity, `a certain failure is an error: ${message}`).toBe("error");
 }

@@ -100,7 +100,7 @@ export interface FindingStatement {
   readonly identity?: string | undefined;
   /**
    * What the user should do, in terms of their deploy tool: one sentence without a final period. Every error and
-   * warning has advice.
+   * warning has advice, except the deletion of an object without data.
    */
   readonly advice?: string | undefined;
   /** The page that the advice points to, so that an output can link it. `composeAdvice` sets this with `advice`. */
