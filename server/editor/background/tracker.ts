@@ -1,6 +1,6 @@
 /**
- * Decides when the user's changes are planned again. One plan runs at a time, after typing has paused, and an edit
- * cancels it.
+ * Keeps the plan of the user's changes, and drops what each cause of a new plan makes invalid. `planSchedule.ts` decides
+ * when that plan runs.
  */
 
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
@@ -14,13 +14,11 @@ import type { WorkspaceOptions } from "../../repositoryPlan/planner/public.ts";
 import { type ComparisonPlanner, type ComparisonRequest, createComparisonPlanner } from "./comparison.ts";
 import type { LiveReads } from "./liveReads.ts";
 import type { Changes, ChangesQueries, RepositoryComparison } from "./model.ts";
+import { createPlanSchedule, type PlanCause } from "./planSchedule.ts";
 
 export interface ChangeTracker extends ChangesQueries {
-  /**
-   * Schedules a new plan. The causes: `edit` if an open text has changed, `disk` if files may have changed (the plan
-   * checks that), `cluster` if live objects or downloads have changed, and `settings` if everything cached is invalid.
-   */
-  invalidate(cause: "edit" | "disk" | "cluster" | "settings"): void;
+  /** Schedules a new plan. */
+  invalidate(cause: PlanCause): void;
   /**
    * Reads the base revision in advance, while the user has not started editing yet. Call it once an open file has its
    * first verdict.
@@ -37,7 +35,8 @@ interface TrackerOptions extends Pick<ComparisonRequest, "hasLiveObjects"> {
   readonly liveReads: LiveReads;
 }
 
-const halfTypedPauses = 8;
+/** `met`: the latest plan knows of the outage. `new`: it began after that plan had started. */
+type Outage = "none" | "met" | "new";
 
 export function createChangeTracker({
   getOptions,
@@ -54,14 +53,17 @@ export function createChangeTracker({
       ? [...new Set(disk.roots.flatMap((folder) => findRepositoryRoot(folder) ?? []))]
       : [];
   let changes: Changes = { comparisons: [], isOutdated: listRoots(getOptions()).length > 0 };
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  let running: AbortController | undefined;
-  const waiting: (() => void)[] = [];
-  const due = { plan: true, disk: false, cluster: false, settings: false };
-  let isDisposed = false;
-  /** Whether the latest plan has met an outage, and whether one has begun since the running plan started. */
-  const outage = { isPlanned: false, isNew: false };
+  let outage: Outage = "none";
+  /** Set by an internal error, after which nothing that the planners hold is trusted. */
+  let hasCrashed = false;
   let preparing: Promise<void> = Promise.resolve();
+  const schedule = createPlanSchedule({
+    plan,
+    onCurrent: () => liveReads.watch(listKeysToWatch(changes.comparisons.flatMap(({ plans }) => plans))),
+    onEnd: closePlanners,
+    isHalfTyped,
+    pauseMs: debounceMs,
+  });
 
   function publish(next: Changes): void {
     const isSame = next.isOutdated === changes.isOutdated && areSameComparisons(next.comparisons, changes.comparisons);
@@ -89,22 +91,45 @@ export function createChangeTracker({
       forgetPredictions(true);
       // With several repositories, plan them all again: a repository that was planned earlier in this run may have used
       // the expired live objects.
-      due.plan ||= plannersByRoot.size > 1;
+      if (plannersByRoot.size > 1) schedule.repeat();
     }
     markOutdated();
   }
 
-  async function planRepositories(signal: AbortSignal): Promise<readonly RepositoryComparison[]> {
+  async function plan(signal: AbortSignal): Promise<void> {
+    if (outage === "new") outage = "met";
     await preparing;
-    if (changes.isOutdated && !due.cluster && !due.settings) await liveReads.renew();
-    // If this run was cancelled during the waits above, return before the flags in `due` are cleared. Otherwise no
-    // further plan would start.
-    if (signal.aborted) return [];
-    if (due.settings) closePlanners();
-    if (due.cluster || due.settings) liveReads.clear();
-    if (due.cluster || (changes.isOutdated && liveReads.expire())) forgetPredictions(!due.cluster);
-    const mayDiskHaveChanged = due.disk || due.cluster;
-    Object.assign(due, { plan: false, disk: false, cluster: false, settings: false });
+    if (changes.isOutdated && !mustReadClusterAnew()) await liveReads.renew();
+    if (signal.aborted) return;
+    const mayDiskHaveChanged = schedule.causes.has("disk") || schedule.causes.has("cluster");
+    dropInvalidCaches();
+    schedule.clearCauses();
+    const comparisons = await planRepositories(mayDiskHaveChanged, signal);
+    if (signal.aborted) return;
+    recordOutage(comparisons);
+    publish({ comparisons, isOutdated: schedule.causes.size > 0 && changes.isOutdated });
+  }
+
+  function mustReadClusterAnew(): boolean {
+    return hasCrashed || schedule.causes.has("settings") || schedule.causes.has("cluster");
+  }
+
+  function dropInvalidCaches(): void {
+    if (hasCrashed || schedule.causes.has("settings")) closePlanners();
+    if (mustReadClusterAnew()) liveReads.clear();
+    hasCrashed = false;
+    if (schedule.causes.has("cluster")) forgetPredictions(false);
+    else if (changes.isOutdated && liveReads.expire()) forgetPredictions(true);
+  }
+
+  function recordOutage(comparisons: readonly RepositoryComparison[]): void {
+    if (outage !== "new") outage = comparisons.some(({ clusterProblem }) => clusterProblem) ? "met" : "none";
+  }
+
+  async function planRepositories(
+    mayDiskHaveChanged: boolean,
+    signal: AbortSignal,
+  ): Promise<readonly RepositoryComparison[]> {
     const { cluster: loadCluster, ...options } = getOptions();
     const request = {
       options: { ...options, ...(loadCluster && { cluster: () => loadCluster().then(liveReads.record) }) },
@@ -121,7 +146,7 @@ export function createChangeTracker({
       const comparison = await planner.plan(request).catch((error: unknown): RepositoryComparison | undefined => {
         if (signal.aborted) return undefined;
         log?.("error", formatStackWithoutMessage(error));
-        due.settings = true;
+        hasCrashed = true;
         const problem = 'an internal error occurred. Run "Field Ownership: Show Log" for details';
         return { ref: "the base branch", isSimulated: false, changedFiles: [], plans: [], problem };
       });
@@ -130,54 +155,19 @@ export function createChangeTracker({
     return comparisons;
   }
 
-  async function run(): Promise<void> {
-    clearTimeout(timer);
-    timer = undefined;
-    if (running !== undefined || isDisposed) return;
-    running = new AbortController();
-    const { signal } = running;
-    outage.isNew = false;
-    const comparisons = await planRepositories(signal);
-    running = undefined;
-    if (!signal.aborted) outage.isPlanned = outage.isNew || comparisons.some(({ clusterProblem }) => clusterProblem);
-    if (isDisposed) return closePlanners();
-    if (!signal.aborted) publish({ comparisons, isOutdated: due.plan && changes.isOutdated });
-    if (due.plan) return timer === undefined ? run() : undefined;
-    liveReads.watch(listKeysToWatch(comparisons.flatMap(({ plans }) => plans)));
-    for (const resolve of waiting.splice(0)) resolve();
-  }
-
-  /**
-   * Waits longer if the text is not valid YAML: a user who pauses in the middle of a line is probably not done, and
-   * should not be shown a syntax error at once.
-   */
-  function runUnlessHalfTyped(): void {
-    if (isHalfTyped()) timer = setTimeout(run, halfTypedPauses * debounceMs);
-    else void run();
-  }
-
-  function invalidate(cause: Parameters<ChangeTracker["invalidate"]>[0]): void {
-    // Ignore edits in a workspace without a Git comparison, since there is nothing to plan.
-    if (isDisposed || (cause === "edit" && changes.comparisons.length === 0 && running === undefined && !due.plan))
-      return;
-    due.plan = true;
-    if (cause !== "edit") due[cause] = true;
-    if (cause !== "disk") running?.abort();
-    if (
-      cause === "edit" ? changes.comparisons.length > 0 : cause !== "disk" && changes.comparisons.some(hasChangedFiles)
-    )
+  function invalidate(cause: PlanCause): void {
+    const { comparisons } = changes;
+    const state = schedule.getState();
+    // An edit in a workspace without a Git comparison leaves nothing to plan.
+    if (state === "disposed" || (cause === "edit" && comparisons.length === 0 && state === "current")) return;
+    schedule.add(cause);
+    // A file event alone does not prove a change; see `onFilesDiffer`.
+    if (cause === "edit" ? comparisons.length > 0 : cause !== "disk" && comparisons.some(hasChangedFiles))
       markOutdated();
-    // Only an edit restarts the timer, so that a stream of file events cannot postpone the plan forever.
-    if (cause === "edit") clearTimeout(timer);
-    if (cause === "edit" || timer === undefined)
-      timer = setTimeout(cause === "edit" ? runUnlessHalfTyped : run, debounceMs);
   }
 
   async function whenCurrent(isUrgent = false): Promise<Changes> {
-    if (isDisposed || (!due.plan && running === undefined)) return changes;
-    const done = new Promise<void>((resolve) => waiting.push(resolve));
-    if (isUrgent) void run();
-    await done;
+    await schedule.whenCurrent(isUrgent);
     return changes;
   }
 
@@ -191,16 +181,15 @@ export function createChangeTracker({
   // A plan that has met an outage retries its own reads. Starting over at each timeout would never end if one of them
   // always hangs.
   liveReads.onOutage(() => {
-    if (!outage.isPlanned) invalidate("cluster");
-    Object.assign(outage, { isPlanned: true, isNew: true });
+    if (outage === "none") invalidate("cluster");
+    outage = "new";
   });
-  timer = setTimeout(run, 0);
   return {
     invalidate,
     whenCurrent,
     async prepare() {
       await whenCurrent();
-      if (running === undefined) preparing = preparing.then(preparePlanners);
+      if (schedule.getState() !== "planning") preparing = preparing.then(preparePlanners);
     },
     get: () => changes,
     onChange: (listener) => void listeners.push(listener),
@@ -210,12 +199,8 @@ export function createChangeTracker({
       return plans.find((plan) => plan !== undefined);
     },
     dispose() {
-      isDisposed = true;
-      clearTimeout(timer);
       liveReads.watch([]);
-      running?.abort();
-      if (running === undefined) closePlanners();
-      for (const resolve of waiting.splice(0)) resolve();
+      schedule.dispose();
     },
   };
 }
