@@ -1,8 +1,18 @@
 /**
  * Says whether a choice may allow more than the files or the cluster do now, whoever wrote the wider value. Such a
  * choice is offered, but only the user makes it.
+ *
+ * | The file | The cluster | Choice | Wider, because |
+ * |---|---|---|---|
+ * | `verbs: [get]` | `verbs: [get, delete]` | Take theirs | every cluster gets `delete` |
+ * | `runAsNonRoot: false` | `runAsNonRoot: true` | Keep mine | the apply undoes their hardening |
+ * | `drop: [NET_RAW]` | `drop: [ALL]` | Remove | a new cluster drops nothing |
+ * | one route added | another route added | Merge | neither side has reviewed the two together |
+ *
+ * `mayGrantMore` judges one change of a value. This file finds the changes that a choice amounts to.
  */
 
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { hasChildren, isCollection, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
@@ -31,47 +41,67 @@ const getAnswers = memoize((_: Dispute) => new Map<Intent, boolean>());
 
 /** For a field that nobody contests: whether a new cluster may allow more without it. */
 export function mayWidenAccessIfRemoved(snapshot: Snapshot, field: FieldToLeave): boolean {
-  const { object, kind } = snapshot;
-  const change = { path: field.path, before: valueAtPath(object.value, field.path, kind.type), after: undefined };
-  return !isSuppliedByCluster(snapshot, field) && mayGrantMore(snapshot, change);
+  return !isSuppliedByCluster(snapshot, field) && mayGrantMore(snapshot, changeFile(snapshot, field.path, undefined));
 }
 
-/** Lists how a proposal changes the live object if the user's value wins, and otherwise what the files stand for. */
 function listChanges(dispute: Dispute, proposal: Proposal): readonly DifferingField[] {
-  const { snapshot, kind, field, leftovers, behavior } = dispute;
-  const { intent, writes = [], displaced = [], leaving, liveChange } = proposal;
-  const { path, sent, live } = field;
-  const changeFile = (at: DifferingField["path"], after: Value | undefined): DifferingField => ({
-    path: at,
-    before: valueAtPath(snapshot.object.value, at, snapshot.kind.type),
-    after,
-  });
-  const theirs = kind === "extra" ? leftovers.map((leftover) => changeFile(leftover.path, leftover.live)) : [];
-  if (kind !== "extra") theirs.push({ path, before: sent, after: live });
-  if (intent === "keep-mine" || intent === "take-over") {
-    const retired = liveChange?.kind === "retire" ? liveChange.entries : [];
-    const deleted = retired.length === 0 ? [] : findLeftovers(snapshot).filter(({ owner }) => retired.includes(owner));
-    return [
-      ...theirs.map((change) => ({ path: change.path, before: change.after, after: change.before })),
-      ...deleted.map((leftover) => ({ path: leftover.path, before: leftover.live, after: undefined })),
-    ];
-  }
-  // Every cluster fills such a field in, as with the rules of an aggregated role, so no choice grants anything.
-  if (isInjectedValue(snapshot, field)) return [];
+  return isMineKept(proposal) ? listLiveChanges(dispute, proposal) : listFileChanges(dispute, proposal);
+}
+
+function isMineKept({ intent }: Proposal): boolean {
+  return intent === "keep-mine" || intent === "take-over";
+}
+
+/** The user's value undoes their change, and the removal of a manager deletes the fields that only it owns. */
+function listLiveChanges(dispute: Dispute, { liveChange }: Proposal): readonly DifferingField[] {
+  const retired = liveChange?.kind === "retire" ? liveChange.entries : [];
+  const deleted =
+    retired.length === 0 ? [] : findLeftovers(dispute.snapshot).filter(({ owner }) => retired.includes(owner));
   return [
-    ...theirs,
-    ...writes.map((write) => changeFile(write.path, write.value)),
-    ...displaced.map((other) => changeFile(other, undefined)),
-    ...(intent === "merge" ? [{ path, before: live, after: sent }] : []),
-    ...(leaving === "removal" && behavior !== "rewrites" ? [changeFile(path, undefined)] : []),
+    ...listTheirChanges(dispute).map(({ path, before, after }) => ({ path, before: after, after: before })),
+    ...deleted.map(({ path, live }) => ({ path, before: live, after: undefined })),
   ];
 }
 
-/** For any access rule, also a route or a selector: two changes are combined, or a restriction leaves the files. */
-function mayLoosenRule({ snapshot, field, behavior }: Dispute, { intent, leaving }: Proposal): boolean {
+/** Any other choice accepts their change, also one that only ignores the field, and adds its own edits to that. */
+function listFileChanges(
+  dispute: Dispute,
+  { intent, writes = [], displaced = [], leaving }: Proposal,
+): readonly DifferingField[] {
+  const { snapshot, field, behavior } = dispute;
+  const { path, sent, live } = field;
+  // Every cluster fills such a field in, as with the rules of an aggregated role, so no choice grants anything.
+  if (isInjectedValue(snapshot, field)) return [];
+  return [
+    ...listTheirChanges(dispute),
+    ...writes.map((write) => changeFile(snapshot, write.path, write.value)),
+    ...displaced.map((other) => changeFile(snapshot, other, undefined)),
+    // A merge also brings the user's part into the cluster, such as a subject that they had taken out.
+    ...(intent === "merge" ? [{ path, before: live, after: sent }] : []),
+    // A new cluster lacks a removed field, unless its manager writes it there too.
+    ...(leaving === "removal" && behavior !== "rewrites" ? [changeFile(snapshot, path, undefined)] : []),
+  ];
+}
+
+/** Each leads from the file's value to the live one. */
+function listTheirChanges({ snapshot, kind, field, leftovers }: Dispute): readonly DifferingField[] {
+  if (kind === "extra") return leftovers.map(({ path, live }) => changeFile(snapshot, path, live));
+  return [{ path: field.path, before: field.sent, after: field.live }];
+}
+
+function changeFile({ object, kind }: Snapshot, path: FieldPath, after: Value | undefined): DifferingField {
+  return { path, before: valueAtPath(object.value, path, kind.type), after };
+}
+
+/**
+ * A route, a selector or an allow-list has no narrower and wider values. It counts as loosened if two changes of it are
+ * combined, or if a restriction leaves the files, as when Remove deletes an Ingress's `whitelist-source-range`.
+ */
+function mayLoosenRule({ snapshot, field, behavior }: Dispute, proposal: Proposal): boolean {
+  const { intent, leaving } = proposal;
   const { path, sent, live } = field;
   const object = snapshot.object.value;
-  if (intent === "keep-mine" || intent === "take-over" || !differsInAccessRules(object, path, sent, live)) return false;
+  if (isMineKept(proposal) || !differsInAccessRules(object, path, sent, live)) return false;
   if (intent === "merge") return true;
   if (leaving === "ignore-rule" || isInjectedValue(snapshot, field)) return false;
   const written = leaving === "removal" ? undefined : live;
