@@ -1,5 +1,7 @@
 /** Notifies listeners of files whose results changed since they were last delivered. */
 
+import type { Log } from "../../io/cluster/ports.ts";
+import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileAnalyzer } from "./analysis.ts";
@@ -24,6 +26,7 @@ export function createChangeEvents(
   sources: SessionSources,
   analysis: FileAnalyzer,
   waitForDiskReads: () => Promise<void>,
+  log: Log | undefined,
 ): ChangeEvents {
   const listeners = new Set<(uris: readonly string[]) => void>();
   /** The dependencies of each file's last delivered results. Files that were never queried need no event. */
@@ -35,23 +38,27 @@ export function createChangeEvents(
   let isOutdated = false;
   let isDisposed = false;
 
-  async function emitChanges(): Promise<void> {
+  async function emitUntilCurrent(): Promise<void> {
     isEmitting = true;
     do {
       isOutdated = false;
-      await waitForDiskReads();
-      for (const file of sources.openFiles.listAll()) {
-        await analysis.bringUpToDate(file);
-        if (!deliveredDependencies.has(file)) continue;
-        const dependencies = analysis.dependencies(file);
-        if (deliveredDependencies.get(file) !== dependencies) changedUris.add(file.uri);
-        deliveredDependencies.set(file, dependencies);
-      }
-      const uris = [...changedUris];
-      changedUris.clear();
-      if (uris.length > 0) for (const listener of listeners) listener(uris);
+      await emitChanges().catch((error: unknown) => log?.("error", formatStackWithoutMessage(error)));
     } while (isOutdated && !isDisposed);
     isEmitting = false;
+  }
+
+  async function emitChanges(): Promise<void> {
+    await waitForDiskReads();
+    for (const file of sources.openFiles.listAll()) {
+      await analysis.bringUpToDate(file);
+      if (!deliveredDependencies.has(file)) continue;
+      const dependencies = analysis.dependencies(file);
+      if (deliveredDependencies.get(file) !== dependencies) changedUris.add(file.uri);
+      deliveredDependencies.set(file, dependencies);
+    }
+    const uris = [...changedUris];
+    changedUris.clear();
+    if (uris.length > 0) for (const listener of listeners) listener(uris);
   }
 
   function scheduleEmit(): void {
@@ -59,7 +66,7 @@ export function createChangeEvents(
     if (listeners.size === 0 || isEmitting || isDisposed) return;
     batchTimer ??= setTimeout(() => {
       batchTimer = undefined;
-      void emitChanges();
+      void emitUntilCurrent();
     }, batchMs);
   }
   const unsubscribe = sources.graph.onChange(scheduleEmit);

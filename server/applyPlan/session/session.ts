@@ -72,7 +72,7 @@ export function createUnitSession(options: SessionOptions): UnitSession {
   const analysis = extendAnalysisWithBuilds(analyzedFiles);
   const refresher = createRefresher(analyzedFiles, (maxAgeMs) => scheduler.scheduleAllLiveReads(maxAgeMs));
   const waitForDiskScan = (): Promise<void> => refresher.whenIdleOrTimeout(sources.diskTimeoutMs);
-  const changeEvents = createChangeEvents(sources, analysis, waitForDiskScan);
+  const changeEvents = createChangeEvents(sources, analysis, waitForDiskScan, options.log);
   const unitPlacer =
     sources.isBatch || options.openService === undefined
       ? undefined
