@@ -57,7 +57,7 @@ test.each(["helm3", "helm4"] as const)(
       [nameCrd(project, "bulbs")]: "create",
     });
     expect((await project.check(`${release} --set color=1`)).findings).toEqual([
-      expect.stringMatching(/error|warning/),
+      "chart/templates/lamp.yaml:4 error wrong-type",
     ]);
 
     await project.helm("install shop chart");

@@ -214,10 +214,10 @@ test("a controller's field is not left to it while a commit may hold an edit tha
 });
 
 test.each([
-  ["Delete", ["take-theirs", "leave", "keep-mine"]],
-  ["Retain", ["take-theirs", "leave", "keep-mine"]],
-])("the choice that loses the live count is listed last (whenScaled: %s)", (whenScaled, expected) => {
-  const { contested } = judge({
+  ["Delete", "cut replicas and delete PVCs"],
+  ["Retain", undefined],
+])("the choice that loses the live count is listed last, with its damage (whenScaled: %s)", (whenScaled, damage) => {
+  const { contested, forceDamage } = judge({
     kind: "StatefulSet",
     place: (value) =>
       `spec:\n  replicas: ${value}\n  persistentVolumeClaimRetentionPolicy: {whenScaled: ${whenScaled}}\n  volumeClaimTemplates: [{metadata: {name: data}}]`,
@@ -225,7 +225,8 @@ test.each([
     theirs: "5",
     owners: "@kubectl=Update/scale",
   });
-  expect(contested?.offers.map(({ intent }) => intent)).toEqual(expected);
+  expect(contested?.offers.map(({ intent }) => intent)).toEqual(["take-theirs", "leave", "keep-mine"]);
+  expect(forceDamage).toBe(damage);
 });
 
 test.each([
