@@ -6,6 +6,7 @@
 import { parseJson } from "../fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value } from "../fieldpath/value.ts";
 import { judgeName, suggestsSecret } from "./secretNames.ts";
+import { isSettingValue } from "./settingValues.ts";
 import { maskSecretsInError } from "./toolErrors.ts";
 
 interface ChartInputs {
@@ -31,13 +32,16 @@ function listSecretValues({ templates, layers, flags }: ChartInputs): readonly s
   const secretTemplates = [...templates.values()].filter((text) => /\bkind: *["']?Secret\b/.test(text));
   // Only the last key of a reference counts, so that `.Values.db.password` does not make `db.host` secret.
   const keysInSecretTemplates = new Set(secretTemplates.flatMap((text) => text.match(/(?<=\.)\w+(?![\w.])/g) ?? []));
-  // An error is no place to read settings, so the value is not judged.
-  const isSecretName = (name: string): boolean =>
-    suggestsSecret(judgeName("plain", name)) || keysInSecretTemplates.has(name);
+  // An error is no place to read settings, so only a user's value is judged: it may have a password after it.
+  function isSecretName(name: string, value?: Value): boolean {
+    const secrecy = judgeName("plain", name);
+    if (keysInSecretTemplates.has(name)) return true;
+    return secrecy === "user" ? typeof value === "string" && !isSettingValue(secrecy, value) : suggestsSecret(secrecy);
+  }
 
   function collectSecretScalars(value: Value, isSecret: boolean): readonly string[] {
     if (isMap(value))
-      return [...value].flatMap(([name, child]) => collectSecretScalars(child, isSecret || isSecretName(name)));
+      return [...value].flatMap(([name, child]) => collectSecretScalars(child, isSecret || isSecretName(name, child)));
     if (isList(value)) return value.flatMap((item) => collectSecretScalars(item, isSecret));
     return isSecret && value !== null && typeof value !== "boolean" ? [String(value)] : [];
   }
@@ -47,7 +51,7 @@ function listSecretValues({ templates, layers, flags }: ChartInputs): readonly s
   const editableLayers = layers.filter(({ scope }) => scope?.isReadOnly !== true);
   return [
     ...editableLayers.flatMap((layer) => layer.documents().flatMap(({ value }) => collectSecretScalars(value, false))),
-    ...flags.flatMap((flag) => listSecretsInFlag(flag, (path) => path.split(/\W/).some(isSecretName))),
+    ...flags.flatMap((flag) => listSecretsInFlag(flag, (path) => path.split(/\W/).some((name) => isSecretName(name)))),
   ];
 }
 
