@@ -34,8 +34,12 @@ export function strayPages(): readonly string[] {
     : [];
 }
 
+/** The example follows the first paragraph, and the list that it introduces, so that it starts on the first screen. */
 function page(rule: UnitRule): string {
-  const parts = [`# ${rule.code}`, severityText(rule), ...paragraphs(rule.code), ...exampleParts(rule.code)];
+  const all = paragraphs(rule.code);
+  const summary = all.slice(0, all[0]?.endsWith(":") ? 2 : 1);
+  const details = all.length > summary.length ? ["## Details", ...all.slice(summary.length)] : [];
+  const parts = [`# ${rule.code}`, severityText(rule), ...summary, ...exampleParts(rule.code), ...details];
   return `${[...parts, `To hide it or change its severity, see [Silence a finding](../configure.md#silence-a-finding). See also [all rules](README.md).`].join("\n\n")}\n`;
 }
 
