@@ -201,7 +201,9 @@ async function listInputFiles(
   const absolutePath = path.resolve(cwd, name);
   try {
     if (!(await statPath(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
-    if (refusesLinkedFolders && !/[\\/]\.?$|^\.$/.test(name) && lstatSync(absolutePath).isSymbolicLink())
+    // A folder of the base revision is not on the disk.
+    const isLink = lstatSync(absolutePath, { throwIfNoEntry: false })?.isSymbolicLink();
+    if (refusesLinkedFolders && isLink && !/[\\/]\.?$|^\.$/.test(name))
       return [{ name, reason: `kubectl refuses a link to a folder ("is a directory"). Add a slash: ${name}/` }];
     const files: ListedFile[] = [];
     const folders = [{ name, path: absolutePath }];

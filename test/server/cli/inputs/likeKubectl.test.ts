@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import type { JsonUnit } from "../../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { repositoryWith } from "../../../support/repository.ts";
 import { setUp } from "../../../support/resolve.ts";
 
 const mebibyte = 1024 * 1024;
@@ -50,6 +51,13 @@ test.skipIf(process.platform === "win32")("kubectl follows a link to a folder on
     expect([code, stdout + stderr]).toEqual([2, expect.stringContaining("Add a slash: current/")]);
     expect(await check(root, `${inputs}/`)).toMatchObject({ code: 0, actions: ["create"] });
   }
+});
+
+test.each(["-f deploy", "-- kubectl apply -f deploy"])("the base revision's folder is read for %s", async (inputs) => {
+  const { root, write } = repositoryWith({ "deploy/web.yaml": JSON.stringify(toObject("web", { data: { a: "1" } })) });
+  write("deploy/web.yaml", JSON.stringify(toObject("web", { data: { a: "2" } })));
+  const { stdout } = await cli(`check -o json --base HEAD ${inputs}`, { cwd: root });
+  expect(JSON.parse(stdout).units).toMatchObject([{ objects: [{ action: "update" }] }]);
 });
 
 test.each<[string, (items: readonly object[]) => string]>([
