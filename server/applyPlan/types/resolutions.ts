@@ -30,7 +30,7 @@ export interface ResolutionRequest {
    * Whether the recipe also has the steps that no choice asks for: the commands that are left, and the merge of a change
    * of the chart or the values into a patch that pins a whole text.
    */
-  readonly mergesPatches?: true;
+  readonly listsAllSteps?: true;
   /**
    * Which resolutions to simulate. `all` means every resolution of each field. `needed` means only the resolutions that
    * the advice mentions or that are chosen.

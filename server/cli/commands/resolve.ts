@@ -143,7 +143,7 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
       choose,
       isNamed: (finding) => findChoice(choices, finding) !== undefined || answers.has(identifyField(finding)),
       verifiesResult: true,
-      mergesPatches: true,
+      listsAllSteps: true,
       sharesEdits: output === "text",
       commandFolder: environment.cwd,
     },

@@ -235,7 +235,7 @@ async function renderAndPlan(
         options.ignoresHints === true && renderedUnit.release !== undefined && severity === "hint" && !isDisputed;
       const findings = listFindings([untracedPlan]).filter((finding) => !isIgnored(finding));
       const needsTrials =
-        resolutions !== undefined && (resolutions.mergesPatches || findings.some(({ isDisputed }) => isDisputed));
+        resolutions !== undefined && (resolutions.listsAllSteps || findings.some(({ isDisputed }) => isDisputed));
       const { links } = untracedPlan;
       // Most upgrades drop a key of a ConfigMap. If another unit needs it, the plan points at the ConfigMap's template.
       const hasLinksToLocate =

@@ -40,9 +40,9 @@ describe("exit code 0", () => {
     });
   });
 
-  test("comes with a pointer to the warnings that are no choice", async () => {
+  test("comes with a step for a warning that has a cure and is no choice", async () => {
     const { run } = setUp(`${configMap}  mode: plain\n`, "data:\n  mode: plain # @ci\n");
-    const stdout = "Nothing to resolve, but the apply has 1 warning: see kubectl ownership check\n";
+    const stdout = expect.stringMatching(/^Next:\n {2}1\. ConfigMap web: .*"mode" is written again.*remove one\n/);
     expect(await run("resolve")).toMatchObject({ code: 0, stdout });
   });
 

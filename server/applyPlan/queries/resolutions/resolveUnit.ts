@@ -39,10 +39,10 @@ export async function resolveUnit(
 ): Promise<ResolvedUnit> {
   const findings = scopes.flatMap(({ objects }) => objects.flatMap((object) => object.findings));
   const disputeCount = findings.filter(({ isDisputed }) => isDisputed).length;
-  const merges = request.mergesPatches ? await findPatchMerges(scopes) : undefined;
-  if (disputeCount === 0 && !request.mergesPatches) return { complete: (object) => object, recipe: undefined };
+  const merges = request.listsAllSteps ? await findPatchMerges(scopes) : undefined;
+  if (disputeCount === 0 && !request.listsAllSteps) return { complete: (object) => object, recipe: undefined };
   const objects = listUnitObjects(scopes);
-  const hasSteps = merges !== undefined || (request.mergesPatches && objects.some(hasRemainingCommands));
+  const hasSteps = merges !== undefined || (request.listsAllSteps && objects.some(hasRemainingCommands));
   const diffsByFinding = buildDiffsByFinding(objects);
   const resolved = request.admits?.(unitId, disputeCount) === false ? [] : await resolveDisputes(objects, request);
   const result =

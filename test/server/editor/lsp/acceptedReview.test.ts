@@ -7,9 +7,11 @@ import { expect, test } from "vitest";
 import {
   acceptReviewRequest,
   type Review,
+  type ReviewFocus,
   type ReviewProgress,
   type ReviewStatus,
   reviewProgressRequest,
+  stepsFocus,
 } from "../../../../shared/protocol/review.ts";
 import { editRepository } from "../../../support/changes.ts";
 import { appliers, type Json } from "../../../support/modelCluster.ts";
@@ -31,11 +33,16 @@ function acceptChoice(choice: string, manager = "kubectl-edit", applier?: string
   return acceptReview(cluster, manifest, { "Deployment/shop/web:.spec.replicas": choice });
 }
 
-async function acceptReview(cluster: WatchedCluster, text: string, choices: Readonly<Record<string, string>>) {
+async function acceptReview(
+  cluster: WatchedCluster,
+  text: string,
+  choices: Readonly<Record<string, string>>,
+  focus?: ReviewFocus,
+) {
   const workspace = await editRepository(repositoryWith({ [file]: text }), cluster.wireOptions);
   const { editor, open, type, save, uriOf } = workspace;
   await open(file);
-  const scope = { uri: uriOf(file), choices };
+  const scope = { uri: uriOf(file), choices, ...(focus && { focus }) };
   const { fingerprint } = await requestReview(editor, scope);
   const review = await editor.connection.sendRequest<Review>(acceptReviewRequest, { ...scope, fingerprint });
   for (const edited of review.files) await type(file, edited.text, applyFileEdits(edited));
@@ -177,5 +184,39 @@ test("a deleted value is hidden if a Secret of the file has it", async () => {
       text: expect.stringMatching(/is gone, and you chose to keep it$/),
       note: expect.stringContaining("may be secret"),
     },
+  ]);
+});
+
+test("Keep mine for an added variable shows its step until that has run", async () => {
+  const cluster = startWatchedCluster();
+  cluster.apply(manifest);
+  const getContainer = (object: Json): Json => object.spec.template.spec.containers[0];
+  const env = [{ name: "DEBUG", value: "1" }];
+  cluster.write("web", "kubectl-set", (object) => void Object.assign(getContainer(object), { env }));
+  const field = 'Deployment/shop/web:.spec.template.spec.containers[name="web"].env[name="DEBUG"]';
+  const { review, readStatus, waitFor } = await acceptReview(cluster, manifest, { [field]: "keep-mine" }, { field });
+  expect(review.steps[0]).toMatchObject({ kind: "command", line: expect.stringContaining("kubectl patch") });
+  expect((await readStatus()).steps).toEqual(review.steps);
+  cluster.write("web", "kubectl-patch", (object) => void delete getContainer(object).env);
+  await waitFor("applied");
+});
+
+test("a hotfix that was copied into the file by hand is a step in the status item, which opens its list", async () => {
+  const cluster = startWatchedCluster();
+  cluster.apply(manifest);
+  cluster.write("web", "kubectl-set", setImage("registry.example.test/web:hotfix"));
+  const text = manifest.replace(/image: .*/, "image: registry.example.test/web:hotfix");
+  const { editor, open, uriOf } = await editRepository(repositoryWith({ [file]: text }), cluster.wireOptions);
+  await open(file);
+  const uri = uriOf(file);
+  const status = await editor.until(
+    async () => editor.statuses.get(uri),
+    (state) => state?.text.endsWith(" · 1 step left") === true,
+  );
+  const review = await requestReview(editor, { uri, unit: status?.unitWithSteps ?? "", focus: stepsFocus });
+  expect(review).toMatchObject({ rows: [], files: [], verdict: { outcome: "succeeds" } });
+  expect(review.steps.map((step) => step.text)).toEqual([
+    "Make 1 kept field yours again: Deployment web",
+    "Apply as usual",
   ]);
 });
