@@ -66,6 +66,15 @@ test("a replacement may read a CRD, although CRDs are otherwise kept from kustom
   });
 });
 
+test.each([
+  "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nrules: [{verbs: [get]}, list]\n",
+  "apiVersion: example.test/v1\nkind: Role\nrules: [read]\n",
+  "apiVersion: example.test/v1\nkind: Deployment\nspec: {template: small}\n",
+])("a text where kustomize looks for a reference fails even a plain list of resources: %j", async (object) => {
+  const result = await check(listed, { "app/settings.yaml": `${object}metadata: {name: a}\n` });
+  expect(result).toMatchObject({ isRefused: true, passes: false, failures: [expect.stringMatching(/^app\//)] });
+});
+
 test("a generator may read a binary file", async () => {
   const result = await check("configMapGenerator: [{name: logo, files: [logo.png]}]\n", { "app/logo.png": "PNG\0\0" });
   expect(result).toMatchObject({ isRefused: false, passes: true });

@@ -84,6 +84,25 @@ export function isKnownKustomization(layer: KustomizeLayer, ignoredFields: Reado
   );
 }
 
+/** The kinds in which kustomize looks for references to other objects. It matches most of them in any API group. */
+const referringKindPattern =
+  /^(?:(?:Cron)?Job|(?:Daemon|Replica|Stateful)Set|Deployment|ReplicationController|Pod(?:Template)?|HorizontalPodAutoscaler|Ingress|(?:API)?Service|ServiceAccount|Node|PersistentVolume(?:Claim)?|StorageClass|(?:Cluster)?Role(?:Binding)?|\w+WebhookConfiguration|ValidatingAdmissionPolicyBinding)$/;
+/** The keys through which that search leads. */
+const keysToReferences: ReadonlySet<string> = new Set([
+  ...["spec", "template", "jobTemplate", "containers", "initContainers", "imagePullSecrets", "scaleTargetRef"],
+  ...["env", "envFrom", "valueFrom", "configMapRef", "configMapKeyRef", "secretRef", "secretKeyRef"],
+  ...["volumes", "volumeClaimTemplates", "persistentVolumeClaim", "projected", "sources", "configMap", "secret"],
+  ...["rules", "roleRef", "http", "paths", "backend", "defaultBackend", "service", "tls", "webhooks", "clientConfig"],
+  ...["parameters", "azureFile", "configSource"],
+]);
+
+/** Whether the search for references meets only maps and lists. kustomize fails on a scalar, even with nothing to rename. */
+function canSearchReferences(value: Value): boolean {
+  if (isList(value)) return value.every(canSearchReferences);
+  if (!isMap(value)) return value === null;
+  return [...value].every(([key, child]) => !keysToReferences.has(key) || canSearchReferences(child));
+}
+
 /** Whether kustomize passes a manifest on as kubectl would read it. */
 export function isKnownManifest({ value, node }: LocatedValue): boolean {
   const apiVersion = stringAt(value, "apiVersion");
@@ -95,6 +114,7 @@ export function isKnownManifest({ value, node }: LocatedValue): boolean {
   const annotations = getMetadata("annotations");
   // kustomize flattens Lists.
   if (!apiVersion || !kind || !name || kind.endsWith("List")) return false;
+  if (referringKindPattern.test(kind) && !canSearchReferences(value)) return false;
   // kustomize turns the values of annotations into strings, and some annotations have a meaning to it.
   const isOrdinaryAnnotation = ([key, annotation]: readonly [string, Value]): boolean =>
     isString(annotation) && !/(?:kustomize\.config\.k8s|config\.kubernetes|config\.k8s)\.io\//.test(key);
