@@ -3,7 +3,7 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import { isList, listAt, stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { isList, listAt, someString, stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { pairItems } from "../../../../shared/hunks/pairItems.ts";
 import { parseImageReference } from "../../../../shared/manifest/imageReference.ts";
 import { clipToFirstLine } from "../../../../shared/manifest/model.ts";
@@ -75,6 +75,12 @@ export function isOverruled(
     renderedKeys !== undefined &&
     equalValues(valueAtKeyPath(rendered, renderedKeys) ?? null, chartValue ?? null)
   );
+}
+
+/** A digest is made after the deployer has filled in its variables, and the base is built before that. */
+export function hasVariable({ objects }: Rendering, { chartValue = null }: OverriddenField): boolean {
+  const substitutes = objects.some(({ unsetVariables }) => unsetVariables !== undefined);
+  return substitutes && someString(chartValue, (text) => text.includes("${"));
 }
 
 /** The line of the base that sets a field, or else the nearest one around it. */

@@ -25,7 +25,7 @@ import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
 import type { UnitBuild } from "../builds.ts";
 import { findSameValue } from "../sameObject.ts";
 import { describeMove, findLiveObject, findMovedItem, nameKeys } from "./movedItems.ts";
-import { isOverruled, listOverlayEntries, locateInBase } from "./overlayOverrides.ts";
+import { hasVariable, isOverruled, listOverlayEntries, locateInBase } from "./overlayOverrides.ts";
 import {
   digestEntry,
   dropPatch,
@@ -202,6 +202,7 @@ function findHiddenChange({ rendering, name }: UnitBuild, written: WrittenEntry)
   const overriding = objects.flatMap((patched) =>
     patched.fields
       .filter((field) => overridesKnownValue(patched, field) && !isOverruled(rendering, patched, field))
+      .filter((field) => written.source === "chart" || !hasVariable(rendering, field))
       .map((field) => ({ patched, field })),
   );
   const [first] = overriding;
