@@ -31,3 +31,11 @@ test.each([
 ])("a new key of %j goes below the comments that belong to the entries above it", (text, keys, expected) => {
   expect(setValueInYamlText(text, 0, keys, 1)).toBe(expected);
 });
+
+test("a later object of a JSON stream is edited alone", () => {
+  const first = '{"name": "first", "level": "info"}\n';
+  const text = `${first}{"name": "second", "level": "info"}\n${first}`;
+  expect(setValueInYamlText(text, first.length, ["level"], "debug")).toBe(
+    `${first}{"name": "second", "level": "debug"}\n${first}`,
+  );
+});

@@ -5,7 +5,7 @@ import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { isCollection, isList, listAt } from "../../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { parseDocumentsIfValid } from "../../../desiredState/render/public.ts";
+import { locateValue, parseDocumentsIfValid } from "../../../desiredState/render/public.ts";
 /** The ways to read a text: as YAML or JSON, as INI or properties with and without types, and as TOML. */
 export const structureReaders: readonly ((text: string) => Value | undefined)[] = [
   readYaml,
@@ -23,9 +23,12 @@ export function haveSameStructure(text: Value | undefined, other: Value | undefi
   });
 }
 
+/** Like Go's, the parser stops after a first line such as `[server]`, so the rest of the text must be comments. */
 function readYaml(text: string): Value | undefined {
-  const [document, otherDocument] = parseDocumentsIfValid("", text);
-  return otherDocument === undefined && isCollection(document?.value) ? document.value : undefined;
+  const [document] = parseDocumentsIfValid("", text);
+  if (document === undefined || !isCollection(document.value)) return undefined;
+  const rest = text.slice(locateValue(document).value.end).split("\n");
+  return rest.every((line) => /^(?:#|$)/.test(line.trim())) ? document.value : undefined;
 }
 
 function readIni(text: string): Value | undefined {

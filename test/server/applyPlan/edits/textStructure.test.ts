@@ -3,6 +3,8 @@ import { haveSameStructure } from "../../../../server/applyPlan/edits/strategies
 
 test.each([
   ["YAML with other indentation and a comment", "a: [1]\nb: 2\n", "# why\nb: 2\na:\n  - 1\n", true],
+  ["YAML that ends in a text", "a: 1\nb: |\n  x\n  y\n", "b: |\n  x\n  y\na: 1 # last\n# end\n", true],
+  ["another value below the same first section", "[a]\nx = 1\n", "[a]\nx = 2\n", false],
   ["JSON", '{"a":1,"b":2}', '{\n  "b": 2,\n  "a": 1\n}\n', true],
   ["sections in another order", "[a]\nx = 1\n[b]\ny = 2\n", "[b]\ny=2\n\n[a]\nx = 1\n", true],
   ["list items in another order", "a: [1, 2]\n", "a: [2, 1]\n", false],
