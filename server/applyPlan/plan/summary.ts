@@ -37,6 +37,8 @@ export interface Summary {
   readonly isConclusive: boolean;
   /** How many of the objects and gaps that were not checked may make the apply fail, or take something from others. */
   readonly doubtCount: number;
+  /** How many of `counts.notChecked` are gaps, which need not stand for an object. */
+  readonly gapCount: number;
 }
 
 const actionsByUrgency: readonly PlanAction[] = [
@@ -72,6 +74,7 @@ export function summarize(plans: readonly Plan[]): Summary {
         ({ action, hook, succeedsAnyway }) =>
           action === "notChecked" && hook?.isCounted !== false && succeedsAnyway === true,
       ),
+    gapCount: plans.reduce((count, { gaps }) => count + gaps.length, 0),
     isConclusive: counts.notChecked === 0 && !["fail", "notChecked", "outOfScope"].includes(outcome),
   };
 }

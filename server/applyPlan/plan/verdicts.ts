@@ -12,7 +12,7 @@ import { actionLabels, formatActionCounts, listFindings, rankByUrgency } from ".
 import { isDeferred, isUncertain } from "./timing.ts";
 
 /** States a verdict in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
-export function describeSummary({ outcome, counts, extent, otherErrorCount }: ApplyVerdict): string {
+export function describeSummary({ outcome, counts, extent, otherErrorCount, gapCount }: ApplyVerdict): string {
   if (outcome === "fail" && extent.conflicts === 0) return "apply will fail";
   // What was not checked may have further conflicts.
   const uncheckedCount = counts.notChecked === 0 ? "" : `${counts.notChecked} ${actionLabels.notChecked}`;
@@ -20,11 +20,22 @@ export function describeSummary({ outcome, counts, extent, otherErrorCount }: Ap
     return joinWithCommas(listApplyFailures(extent.conflicts, otherErrorCount).join(" and "), uncheckedCount);
   const withoutUnchanged = { ...counts, unchanged: 0 };
   if (outcome === "unchanged") return joinWithCommas("no change", formatActionCounts(withoutUnchanged));
-  if (outcome === "notChecked") return counts.unchanged === 0 ? "not checked" : formatActionCounts(counts);
+  if (outcome === "notChecked") return counts.unchanged === 0 ? "not checked" : formatPartialCounts(counts, gapCount);
   if (outcome !== "update" || counts.create > 0 || extent.fields === 0) return formatActionCounts(withoutUnchanged);
   return joinWithCommas(
     `${formatCount(extent.fields, "field")} would change`,
     formatActionCounts({ ...withoutUnchanged, update: 0 }),
+  );
+}
+
+/** Beside the unchanged objects, a sum with gaps would read as more objects than the apply has. */
+function formatPartialCounts(counts: ApplyVerdict["counts"], gapCount: number): string {
+  if (gapCount === 0 || counts.notChecked === 1) return formatActionCounts(counts);
+  const objectCount = counts.notChecked - gapCount;
+  const objects = objectCount === 0 ? "" : `${formatCount(objectCount, "object")} and `;
+  return joinWithCommas(
+    formatActionCounts({ ...counts, notChecked: 0 }),
+    `${objects}${formatCount(gapCount, "other thing")} ${actionLabels.notChecked}`,
   );
 }
 
