@@ -38,7 +38,8 @@ export function findReinstall(
   const owner = { live: liveController, source: "source" in ownAnswer ? ownAnswer.source : undefined };
   const { keys = [], isUnreadable } = listManagedObjects(sources, target, owner);
   const deletedObjects = keys
-    .filter((memberKey) => mayHoldData(memberKey, { dataKinds }))
+    // An exempt kind is listed too, since the report names its loss as accepted.
+    .filter((memberKey) => mayHoldData(memberKey) || mayHoldData(memberKey, { dataKinds }))
     .flatMap((memberKey) => {
       const answer = live.answer(target, memberKey);
       const object = getUpToDateLiveObject(answer);

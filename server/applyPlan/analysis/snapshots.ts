@@ -406,7 +406,7 @@ export function buildSnapshot(
     ...(namespaceFlag !== "" && { namespaceFlag }),
     release: findInLastRelease(sources, file, facts, summary.key, manifestObject.value),
     ...(file.role.kind === "manifest" && file.role.undeployed && { undeployed: file.role.undeployed }),
-    reinstall: findReinstall({ ...sources, live }, file, summary.key, manifestObject.value),
+    reinstall: findReinstall(sources, file, summary.key, manifestObject.value),
     sharedWith:
       "live" in effectiveAnswer
         ? findOtherTrackingUnit(fallBackToOnlyController(live, file, facts.config), effectiveAnswer.live)

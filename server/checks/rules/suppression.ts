@@ -40,7 +40,9 @@ export function applyRuleConfig<F extends FindingStatement & Pick<Finding, "code
   if (!reportsLoss(finding)) {
     const objects = lostObjects?.length ? lostObjects : [config.object];
     const isNamed = objects.every((object) => hasIgnoreEntry({ ...config, object }, code, printPath(path)));
-    return level === "off" || hasComment || isNamed ? undefined : rated;
+    if (level !== "off" && !hasComment && !isNamed) return rated;
+    // Only its finding tells of a loss that `dataKinds` accepts.
+    return finding.acceptedLosses && { ...finding, severity: "hint" };
   }
   const findAcceptor = (object: ObjectName | undefined): LossAcceptor | undefined => {
     if (hasComment) return { kind: "comment" };

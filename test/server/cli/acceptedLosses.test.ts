@@ -138,6 +138,22 @@ test.each<[string, Tree, Tree, string, string]>([
   expect((await readJson(repository, flags)).acceptedLosses).toMatchObject([{ object: { name: "scratch" }, by }]);
 });
 
+test.each<[string, object, (text: string) => string]>([
+  ["is forced", { force: true }, (text) => text.replace("ReadWriteOnce", "ReadWriteMany")],
+  ["is deleted, with its finding ignored", {}, () => ""],
+])("a claim that dataKinds exempts is in the last line if it %s", async (_, spec, edit) => {
+  const kustomization = fluxKustomization("shop", "shop");
+  const before = {
+    ...base,
+    ...withRule("dataKinds: {PersistentVolumeClaim: false}, ignores: [{code: removes-object, reason: meant}]"),
+    "flux.yaml": toYaml({ ...kustomization, spec: { ...(kustomization.spec as object), ...spec } }),
+  };
+  const { code, stdout } = await check(
+    createHistory(before, { "shop/scratch.yaml": edit(claim("scratch")) || undefined }),
+  );
+  expect([code, stdout.split("\n").at(-2)]).toEqual([0, "Accepted loss: PVC shop/scratch (the setting dataKinds)."]);
+});
+
 test("several deletions without data are named once, and get no advice", async () => {
   const repository = createHistory(
     { ...base, "shop/old.yaml": `${configMap("first")}---\n${configMap("second")}` },

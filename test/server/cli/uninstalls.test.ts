@@ -29,8 +29,7 @@ const listing = (...objects: readonly Manifest[]): StoredReleaseResult => ({
 const denied: StoredReleaseResult = { problem: "you may not list Secrets", cause: "denied" };
 const absent: StoredReleaseResult = { problem: "it is not installed", cause: "absent" };
 
-/** Returns the exit code, the objects whose data is lost, and whether deletions are left unchecked. */
-async function check(
+async function run(
   line: string,
   files: Record<string, string>,
   objects: readonly Manifest[],
@@ -59,8 +58,16 @@ async function check(
     cwd: folderWith({ ".git/HEAD": "", ...files }).root,
     client,
   });
-  const { findings }: JsonReport = JSON.parse(stdout);
-  const entries = findings.flatMap(({ accept = [] }) => accept.map(({ entry }) => /object: ([^,]*)/.exec(entry)?.[1]));
+  const report: JsonReport = JSON.parse(stdout);
+  return { code, report };
+}
+
+/** Returns the exit code, and the objects whose loss is not accepted. */
+async function check(...request: Parameters<typeof run>) {
+  const { code, report } = await run(...request);
+  const entries = report.findings.flatMap(({ accept = [] }) =>
+    accept.map(({ entry }) => /object: ([^,]*)/.exec(entry)?.[1]),
+  );
   return [code, [...new Set(entries)]];
 }
 
@@ -85,6 +92,15 @@ describe("a HelmRelease without an inventory", () => {
   const web = create("v1", "ConfigMap", "web", { labels });
   const objects = [{ ...apps, status: { inventory: { entries } } }, live, web, claim, settings];
   const files = { "flux.yaml": toYaml(apps), "apps/web.yaml": toYaml(create("v1", "ConfigMap", "web")) };
+
+  test("names a claim that dataKinds exempts, if its release is renamed", async () => {
+    const change = {
+      "apps/wiki.yaml": toYaml(helmRelease({}, { spec: { chart, releaseName: "docs" } })),
+      ".field-ownership.yaml": 'paths: [{path: "**", dataKinds: {PersistentVolumeClaim: false}}]',
+    };
+    const { code, report } = await run("check -R -f apps", { ...files, ...change }, objects, listing(settings, claim));
+    expect([code, report.acceptedLosses]).toMatchObject([0, [{ object: { name: "pages" }, by: "dataKinds" }]]);
+  });
 
   describe.each([
     ["is deleted", {}],

@@ -4,11 +4,13 @@
  */
 
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import {
   isDataLoss,
   judgeDeletion,
   listClaimTemplateNames,
 } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import type { AcceptedLoss } from "../../../../shared/ownership/model/acceptedLoss.ts";
 import type { DataEvidence, DataImpact } from "../../../../shared/ownership/model/data.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
@@ -38,6 +40,18 @@ export function withFilledSecretKeys(impact: DataImpact, live: Value): DataImpac
 export function describeDataLostByDeletion(live: Value | undefined, evidence?: DataEvidence): string | undefined {
   const impact = live === undefined ? undefined : withFilledSecretKeys(judgeDeletion(live, evidence), live);
   return impact !== undefined && isDataLoss(impact) ? describeDataImpact(impact) : undefined;
+}
+
+/** Lists the losses that `dataKinds` accepts among these deleted objects. Undefined if there is none. */
+export function listExemptLosses(
+  deleted: readonly (Value | undefined)[],
+  evidence: DataEvidence,
+): readonly AcceptedLoss[] | undefined {
+  const exempt = deleted
+    .filter((live) => live !== undefined)
+    .filter((live) => judgeDeletion(live, evidence).kind === "exempt");
+  if (exempt.length === 0) return undefined;
+  return exempt.map((live) => ({ object: readObjectKey(live), by: { kind: "dataKinds" } }));
 }
 
 /** Describes what becomes of the data, as a suffix of the object's name; undefined if it has none. */
@@ -103,6 +117,10 @@ export function describeDataLostByRecreation(snapshot: Snapshot): string | undef
     describeDataLostByDeletion(liveObject, getDataEvidence(snapshot)) ??
     (abandonedClaims && ` (${abandonedClaims.consequence})`)
   );
+}
+
+export function listExemptRecreation(snapshot: Snapshot): readonly AcceptedLoss[] | undefined {
+  return listExemptLosses([getUpToDateLiveObject(snapshot.live)], getDataEvidence(snapshot));
 }
 
 export function readReplicas(workload: Value | undefined): number | undefined {

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isRecreatedByDeployer } from "../../../../shared/ownership/refusals/outcome.ts";
 import { findImmutableFieldChanges } from "../../../../shared/ownership/refusals/validation/immutable.ts";
-import { describeDataLostByRecreation } from "../advice/dataLoss.ts";
+import { describeDataLostByRecreation, listExemptRecreation } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -32,7 +32,8 @@ export const deployerOption: Rule = {
     if (!isRecreatedByDeployer(snapshot) || findImmutableFieldChanges(snapshot).length > 0) return;
     const lostData = describeDataLostByRecreation(snapshot);
     const detail = `delete the object${lostData ?? ""} and create it again: ${policy?.recreation?.because}`;
-    const finding = { path, verdict: lostData === undefined ? "changesRepeatedly" : "losesData", detail } as const;
+    const verdict = lostData === undefined ? "changesRepeatedly" : "losesData";
+    const finding = { path, verdict, detail, acceptedLosses: listExemptRecreation(snapshot) } as const;
     report(
       object.kind === "Job"
         ? { ...finding, severity: "information" }

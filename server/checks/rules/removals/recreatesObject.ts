@@ -9,7 +9,7 @@ import {
 } from "../../../../shared/ownership/refusals/outcome.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
-import { describeDataLostByDeletion, getDataEvidence } from "../advice/dataLoss.ts";
+import { describeDataLostByDeletion, getDataEvidence, listExemptLosses } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 import { explainInvalidField } from "../validity/invalidField.ts";
 
@@ -47,6 +47,7 @@ export const recreatesObject: Rule = {
     const effect = `delete ${losesData ? `this ${snapshot.object.kind}` : "the object"} and ${failsToCreate ? "fail to create it" : "create it again"}`;
     const verdict = losesData ? "losesData" : "changes";
     const lostObjects = [readObjectKey(live)];
+    const acceptedLosses = listExemptLosses([live], getDataEvidence(snapshot));
     if (refusedSnapshot === undefined) {
       const releases = [readReleaseAnnotations(live), snapshot.policy?.release];
       const causeTexts = releases.flatMap((release) => [release?.name ?? "", release?.namespace ?? ""]);
@@ -54,6 +55,7 @@ export const recreatesObject: Rule = {
         path: fieldPath("kind"),
         verdict,
         lostObjects,
+        acceptedLosses,
         causeTexts,
         detail: `${effect}: ${because}`,
       } as const;
@@ -71,6 +73,7 @@ export const recreatesObject: Rule = {
       path: failsToCreate ? fieldPath("kind") : invalidPath,
       verdict,
       lostObjects,
+      acceptedLosses,
       detail: `${effect}: ${describeRefusal(refusedSnapshot)}. ${because}`,
       advice: "To keep it, correct the value or remove force",
     });

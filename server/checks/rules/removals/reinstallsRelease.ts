@@ -1,9 +1,10 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { toUnreadObject } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { toOutline } from "../../../../shared/ownership/model/deletion.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
+import { describeDataLostByDeletion, listExemptLosses } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -48,6 +49,10 @@ export const reinstallsRelease: Rule = {
             detail: `${detail}. The release could not be read, and may hold data`,
           }
         : { verdict: losesData ? "losesData" : "changes", lostObjects, detail }),
+      acceptedLosses: listExemptLosses(
+        deletedObjects.map(({ key, live }) => live ?? toOutline(key)),
+        { dataKinds },
+      ),
       advice,
     });
   },

@@ -19,7 +19,7 @@ import {
 } from "../../../../shared/ownership/wording/changeText.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import { describeDataLostByRecreation } from "../advice/dataLoss.ts";
+import { describeDataLostByRecreation, listExemptRecreation } from "../advice/dataLoss.ts";
 import { adviseOnImmutableChange, findNewSelectorLabel } from "../advice/immutable.ts";
 import type { PlainFinding, Rule } from "../rule.ts";
 
@@ -105,16 +105,12 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
       severity: "warning",
       advice: "Keep the live value, or back up the data first",
     };
+  const statement = { verdict: "changes", detail, acceptedLosses: listExemptRecreation(snapshot) } as const;
   if (!recreation.dependsOnDeployerVersion)
     return findRowsOf(snapshot, [change]).some((row) => judgeRow(snapshot, row) === "undone")
-      ? { verdict: "changes", detail, severity: "warning", advice: "To keep the live value, write it into the file" }
-      : { verdict: "changes", detail, severity: "information" };
-  return {
-    verdict: "changes",
-    detail,
-    severity: "warning",
-    advice: "If your version fails instead, delete the object first",
-  };
+      ? { ...statement, severity: "warning", advice: "To keep the live value, write it into the file" }
+      : { ...statement, severity: "information" };
+  return { ...statement, severity: "warning", advice: "If your version fails instead, delete the object first" };
 }
 
 /**
