@@ -1,7 +1,8 @@
 /** What one click may write, and what the review says of its edit. */
 import { expect, test } from "vitest";
+import { stringify } from "yaml";
 import { takeTheirs } from "../../../support/intentLabels.ts";
-import { applyFileEdits, chooseInReview, clickResolution } from "../../../support/review.ts";
+import { applyFileEdits, chooseInReview, clickResolution, requestReview } from "../../../support/review.ts";
 import { createSavedObject } from "../../../support/savedObjects.ts";
 import { startWorkspace } from "../../../support/workspace.ts";
 
@@ -48,4 +49,45 @@ test("Take theirs on a text with a password opens the review, which writes the w
   expect(JSON.stringify(review.rows)).not.toContain("planted");
   expect(review.files.map(applyFileEdits)).toEqual([printManifest("planted-Pw-4711", 40)]);
   expect(review.verdict.outcome).toBe("succeeds");
+});
+
+test("the hover and the row show that a hidden value has replaced a secretKeyRef", async () => {
+  const printPod = (variable: object) => ({
+    spec: { containers: [{ name: "app", image: "app:1", env: [{ name: "API_TOKEN", ...variable }] }] },
+  });
+  const inContainer = (fields: object) => ({ "f:spec": { "f:containers": { 'k:{"name":"app"}': fields } } });
+  const inVariable = (fields: object) => ({ "f:env": { 'k:{"name":"API_TOKEN"}': fields } });
+  const toWorkload = (pod: object) => ({
+    spec: { selector: { matchLabels: { app: "web" } }, template: { metadata: { labels: { app: "web" } }, ...pod } },
+  });
+  const inTemplate = (fields: object) => ({ "f:spec": { "f:template": inContainer(fields) } });
+  const workload = createSavedObject(
+    "apps/v1",
+    "Deployment",
+    "web",
+    toWorkload(printPod({ value: "planted-Pw-4711" })),
+    {
+      ci: inTemplate({ ".": {}, "f:name": {}, "f:image": {}, ...inVariable({ ".": {}, "f:name": {} }) }),
+      tuner: inTemplate(inVariable({ "f:value": {} })),
+    },
+  );
+  const text = stringify({
+    ...{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web", namespace: "shop" } },
+    ...toWorkload(printPod({ valueFrom: { secretKeyRef: { name: "web", key: "token" } } })),
+  });
+  const { editor, open } = await startWorkspace({
+    ...files,
+    "web.yaml": text,
+    "live/web.json": JSON.stringify(workload),
+  });
+  const uri = await open("web.yaml");
+  const [diagnostic = expect.unreachable()] = await editor.until(
+    () => editor.diagnostics(uri),
+    (found) => found.length > 0,
+  );
+  const { rows } = await requestReview(editor, { uri });
+  for (const shown of [await editor.hover(uri, diagnostic.range.start), rows[0]?.diff]) {
+    expect(JSON.stringify(shown)).toContain("hidden, 15 bytes");
+    expect(JSON.stringify(shown)).not.toContain("planted");
+  }
 });
