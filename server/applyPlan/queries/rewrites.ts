@@ -1,6 +1,7 @@
 /** "Fix all", "Remove Fields I Don't Own" and `fix --keep-live` for every file of a unit. */
 
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
+import type { VerdictAfterEdits } from "../../../shared/protocol/review.ts";
 import { listPreferredFixes } from "../../checks/fixes/public.ts";
 import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
 import { hasFieldSetInFile } from "../../desiredState/render/public.ts";
@@ -13,12 +14,13 @@ import { listEditedTexts, noChange, withFileText } from "../edits/change.ts";
 import { listControllerFixes } from "../edits/goals/settle.ts";
 import type { Approval } from "../edits/judge/approve.ts";
 import { noEdits } from "../edits/judge/approve.ts";
-import { approveFix } from "../edits/judge/objects.ts";
+import { approveFix, judgeObjects } from "../edits/judge/objects.ts";
 import { listAffectedNames, toFieldEffects } from "../edits/judge/policy.ts";
 import { judgeTexts } from "../edits/judge/texts.ts";
 import { toRenderedObjectFix } from "../edits/renderedFix.ts";
 import type { FixScope } from "../edits/scope.ts";
 import { addFoundTexts } from "../edits/scope.ts";
+import { listScopeObjects } from "../edits/scopePlan.ts";
 import { isClusterSpecificFix, listSafeFixesForSourceFile } from "../edits/sourceFixes.ts";
 import { buildOverlayOrValuesEdit } from "../edits/strategies/tracedEdits.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
@@ -29,7 +31,7 @@ import type { QueryContext } from "./context.ts";
 import { listFixedIds } from "./fixes.ts";
 import { planKeepLiveRewrite } from "./keepLive.ts";
 import { planUnitRemoval } from "./review/unitRemoval.ts";
-import { judgeApply } from "./review/verdict.ts";
+import { describeVerdict } from "./review/verdict.ts";
 
 /** The safe fixes of a rendered unit, and the findings that the edits of each file resolve. */
 interface SafeFixes {
@@ -48,10 +50,16 @@ export async function planRewrite(
   const rewrite = await planEdits(scope, kind, fileAt, commandFolder);
   const { files, unowned } = rewrite;
   const verdict =
-    unowned !== undefined || files.length === 0
-      ? unowned?.verdict
-      : await judgeApply(scope, { siblings: [], name: build?.name }, { ...noChange, files }, []);
+    unowned !== undefined || files.length === 0 ? unowned?.verdict : await describeEditedApply(scope, files);
   return { ...rewrite, verdict, file: build === undefined ? getPlanFileName(file) : undefined };
+}
+
+/** The edits are approved already, and may correct any object's kind or name. */
+async function describeEditedApply(scope: FixScope, files: readonly FileEdits[]): Promise<VerdictAfterEdits> {
+  const objects = listScopeObjects(scope);
+  const steps = { ...noChange, files, targetIds: new Set(objects.map(({ located }) => located.summary.id)) };
+  const edited = await judgeObjects(objects, steps, new Set(objects));
+  return describeVerdict(scope, { siblings: [], name: scope.build?.name }, { steps, edited });
 }
 
 async function planEdits(

@@ -20,6 +20,7 @@ import type { NeededFlags } from "../../../desiredState/render/public.ts";
 import { isSameJson } from "../../../io/caching/graph.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
+import type { LocatedObject } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { Change, EditPolicy } from "../../types/change.ts";
 import type { ObjectEffects } from "../../types/resolutions.ts";
@@ -46,7 +47,11 @@ import { judgeTexts } from "./texts.ts";
  */
 export type EditedSnapshot = Snapshot | "renamed" | "given-up";
 
+/** A scope after the edits: its new rendering, or a way to find the objects of its edited text. */
+export type EditedScope = RenderedUnit | ((object: LocatedObject) => Snapshot | undefined);
+
 export interface EditedObjects {
+  readonly scopes: ReadonlyMap<FixScope, EditedScope>;
   /** The snapshot after the edits, for each object that the edits affect. */
   readonly snapshots: ReadonlyMap<UnitObject, EditedSnapshot>;
   /** The objects that only the edited unit has. */
@@ -55,7 +60,7 @@ export interface EditedObjects {
   readonly effects: readonly Effect[];
 }
 
-const unedited: EditedObjects = { snapshots: new Map(), created: [], effects: [] };
+const unedited: EditedObjects = { scopes: new Map(), snapshots: new Map(), created: [], effects: [] };
 
 /**
  * For edits without a choice: quick fixes, Fix all, and removals that nobody contests. `scope.file` is the applied one.
@@ -81,6 +86,7 @@ export async function judgeObjects(
 ): Promise<EditedObjects> {
   const effects = [...judgeTexts(files, ...new Set(objects.flatMap(({ scope }) => scope.build?.rendering ?? [])))];
   if (findRefusedEffect(effects, "chosen")) return { ...unedited, effects };
+  const scopes = new Map<FixScope, EditedScope>();
   const snapshots = new Map<UnitObject, EditedSnapshot>();
   const created: ObjectEffects[] = [];
   let neededFlags: NeededFlags | undefined;
@@ -99,13 +105,14 @@ export async function judgeObjects(
       : readPlainScope(scope, scopeObjects, texts);
     effects.push(...edited.effects);
     for (const [object, snapshot] of edited.snapshots) snapshots.set(object, snapshot);
+    for (const [key, editedScope] of edited.scopes) scopes.set(key, editedScope);
     created.push(...edited.created);
     neededFlags ??= edited.neededFlags;
   }
   effects.push(...judgeNeededFlags({ neededFlags }));
   for (const [object, after] of snapshots)
     if (!targetIds.has(object.located.summary.id)) effects.push(...judgeOtherObject(object, after));
-  return { snapshots, created, neededFlags, effects };
+  return { scopes, snapshots, created, neededFlags, effects };
 }
 
 function judgeOtherObject(object: UnitObject, after: EditedSnapshot): readonly Effect[] {
@@ -124,11 +131,8 @@ function stopAt(hazard: Hazard, text: string): EditedObjects {
   return { ...unedited, effects: [{ hazard, text }] };
 }
 
-function readPlainScope(
-  { context, file, build }: FixScope,
-  objects: readonly UnitObject[],
-  texts: CandidateTexts,
-): EditedObjects {
+function readPlainScope(scope: FixScope, objects: readonly UnitObject[], texts: CandidateTexts): EditedObjects {
+  const { context, file, build } = scope;
   const text = build === undefined ? texts.get(getPlanFileName(file)) : undefined;
   const snapshots = new Map<UnitObject, Snapshot>();
   if (text === undefined) return unedited;
@@ -138,7 +142,7 @@ function readPlainScope(
     const snapshot = findEdited(object.located)?.snapshot;
     if (snapshot !== undefined) snapshots.set(object, snapshot);
   }
-  return { ...unedited, snapshots };
+  return { ...unedited, scopes: new Map([[scope, (object) => findEdited(object)?.snapshot]]), snapshots };
 }
 
 async function readRenderedScope(
@@ -185,7 +189,13 @@ async function readRenderedScope(
       return stopAt("newFailure", `its edit would add ${formatObjectKey(refused.summary.key)}, whose apply would fail`);
     const newObjects = unmatched.filter((located) => analysis.getSnapshot(located)?.live.state === "absent");
     const created = newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] }));
-    return { snapshots, created, neededFlags: unit.rendering.neededFlags, effects: [] };
+    return {
+      scopes: new Map([[scope, unit]]),
+      snapshots,
+      created,
+      neededFlags: unit.rendering.neededFlags,
+      effects: [],
+    };
   });
 }
 

@@ -28,7 +28,7 @@ export interface JudgedResult {
 export async function judgeChoices(
   objects: readonly UnitObject[],
   choices: readonly Choice[],
-  earlier: Change = noChange,
+  earlier: EarlierSteps = noChange,
   onDryRun: PlanOptions["onDryRun"] = undefined,
 ): Promise<JudgedResult> {
   const refusals = new Map<Dispute, string>();

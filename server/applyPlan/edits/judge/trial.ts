@@ -72,6 +72,8 @@ export interface Trial {
   readonly hasOpenConflict: boolean;
   readonly steps: Change;
   readonly edited: EditedObjects;
+  /** Each reached object after the edits and the commands, by its ID. The options are not applied to it yet. */
+  readonly played: ReadonlyMap<string, Snapshot>;
   /** If dry runs were asked for, their reports for the objects that the choices change. */
   readonly dryRuns: ReadonlyMap<PlannedObject, DryRunReport>;
 }
@@ -81,6 +83,8 @@ export interface TriedChoice extends WrittenChoice, Outcome {}
 export interface EarlierSteps extends Change {
   /** The choices whose edits are among the `files`. They are played again, since a later choice may break them. */
   readonly choices?: readonly WrittenChoice[];
+  /** Leaves out the commands that the next apply does not need, for a caller that prints none of them. */
+  readonly skipsOptionalCommands?: true;
 }
 
 /** Writes and approves the edit of one choice that has passed its trial together with others. */
@@ -123,7 +127,8 @@ export async function tryChoices(
   const allOptions = written.choices.flatMap(({ proposal }) => proposal.options ?? []);
   const options = [...new Map(allOptions.map((option) => [option.kind, option])).values()];
   const choicesByObject = groupBy(written.choices, ({ object }) => object);
-  const isChosen = choices.every(({ policy, skipsFreeing }) => policy === "chosen" && !skipsFreeing);
+  const isChosen =
+    !earlier.skipsOptionalCommands && choices.every(({ policy, skipsFreeing }) => policy === "chosen" && !skipsFreeing);
   const extent = isChosen ? (coversWholeApply ? "all" : "choices") : "required";
   const isReached = (object: UnitObject): boolean => {
     const { action } = object.planned;
@@ -176,6 +181,7 @@ export async function tryChoices(
     hasOpenConflict: results.some(({ hasOpenConflict }) => hasOpenConflict),
     steps: { files: written.files, targetIds, commands, options },
     edited,
+    played: new Map(results.flatMap(({ object, played }) => (played ? [[object.located.summary.id, played]] : []))),
     dryRuns: new Map(results.flatMap(({ object, verified }) => (verified ? [[object.planned, verified]] : []))),
   };
 }
@@ -221,6 +227,8 @@ interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "hasOpenCon
   readonly object: UnitObject;
   /** The object before and after the steps. Absent if it is no longer applied under its name. */
   readonly snapshots?: { readonly before: Snapshot; readonly after: Snapshot };
+  /** Absent too if the applier is undecided, since the steps were then played for only one of the candidates. */
+  readonly played?: Snapshot | undefined;
   readonly verified?: DryRunReport;
 }
 
@@ -347,6 +355,7 @@ function tryObject(
     choices: triedChoices,
     object,
     snapshots: { before: snapshot, after: prepared },
+    played: disputes.some(({ possibleSnapshots }) => possibleSnapshots) ? undefined : commanded,
     commands: planned.commands.map((command) => ({ ...command, objects: [key] })),
     effects: {
       object: key,

@@ -43,7 +43,7 @@ import { leavePendingFields } from "./pendingFields.ts";
 import { type ChosenDispute, chooseInReview } from "./reviewedChanges.ts";
 import { toReviewedDispute } from "./reviewedDispute.ts";
 import { listNotices } from "./reviewNotices.ts";
-import { judgeApply, type ReviewExtent } from "./verdict.ts";
+import { describeVerdict, type ReviewExtent } from "./verdict.ts";
 
 interface UnitRemovalOptions extends LineRemovalOptions {
   /** Where the commands are run if there is no review, which has its own folder. */
@@ -101,6 +101,9 @@ export async function planUnitRemoval(
   const hasSteps = review !== undefined && !review.onlyRemoves && objects.some(hasRemainingCommands);
   if (removal.fields.length + resolved.length === 0 && notices.every(({ isHarmless }) => isHarmless) && !hasSteps)
     return removal;
+  const lastSteps = review === undefined ? ({ ...removed, skipsOptionalCommands: true } as const) : removed;
+  const judged = result ?? (await judgeChoices(objects, [], lastSteps));
+  const { verdict, ...steps } = await describeResult(scope, extent, objects, resolved, judged, options);
   const resolvedByFieldId = new Map(resolved.map((result) => [getDisputedFieldId(result.target), result]));
   return {
     ...removal,
@@ -108,16 +111,7 @@ export async function planUnitRemoval(
     disputes: resolved.map((result) => toReviewedDispute(result, getDisputedFieldId(result.target), scope)),
     notices,
     clusterName: findClusterName(objects),
-    ...(result === undefined && review === undefined
-      ? { verdict: await judgeApply(scope, extent, removed, []) }
-      : await describeResult(
-          scope,
-          extent,
-          objects,
-          resolved,
-          result ?? (await judgeChoices(objects, [], removed)),
-          options,
-        )),
+    ...(result === undefined && review === undefined ? { verdict } : { verdict, ...steps }),
   };
 }
 
@@ -192,7 +186,7 @@ async function describeResult(
   resolved: readonly ChosenDispute[],
   { trial }: JudgedResult,
   { review, commandFolder = review?.commandFolder }: UnitRemovalOptions,
-): Promise<Partial<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">>> {
+): Promise<Pick<UnitRemoval, "files" | "preview" | "applyLine"> & { readonly verdict: VerdictAfterEdits }> {
   if ("failure" in trial)
     return {
       files: noEdits,
@@ -203,8 +197,7 @@ async function describeResult(
     option.enablesEdits === "postRenderer" ? { ...option, text: "the post-renderer" } : option,
   );
   const preview = { ...shortenCommands(objects, trial, commandFolder), options };
-  const verdict =
-    (review && askForChoices(resolved)) ?? (await judgeApply(scope, extent, steps, preview.options, preview.effects));
+  const verdict = (review && askForChoices(resolved)) ?? (await describeVerdict(scope, extent, { ...trial, preview }));
   return {
     files: preview.files,
     preview,

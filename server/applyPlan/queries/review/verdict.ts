@@ -1,7 +1,7 @@
 /**
- * Says what the next apply does once a removal is written, by analyzing the edited file or rendering. Invariant: the
- * apply "will succeed" only if `summarize` finds the edited unit's plan conclusive, including its deletions and its
- * deployer's run. `Obstacles` only explain the other outcomes, and never lead to that verdict.
+ * Says what the next apply does after the steps that the judge has played. It makes no edit and runs no command itself.
+ * Invariant: the apply "will succeed" only if `summarize` finds the edited unit's plan conclusive, including its
+ * deletions and its deployer's run. `Obstacles` only explain the other outcomes, and never lead to that verdict.
  */
 
 import { mayBeDeleted } from "../../../../shared/ownership/model/deletion.ts";
@@ -11,13 +11,12 @@ import { findConflict } from "../../../../shared/ownership/prediction/contestedF
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
-import { checkSnapshot, type OptionText, withApplyOptions, withCommands } from "../../../checks/resolutions/public.ts";
+import { checkSnapshot, withApplyOptions } from "../../../checks/resolutions/public.ts";
 import { deletionLosesData } from "../../../checks/rules/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import { summarizeOutcome } from "../../analysis/objectOutcome.ts";
 import { createSingleFileUnit } from "../../builds/fileUnits.ts";
-import { listEditedTexts } from "../../edits/change.ts";
-import { renderScope, simulateEditedFile } from "../../edits/editedScope.ts";
+import type { Trial } from "../../edits/judge/trial.ts";
 import { fetchPendingLiveObjects } from "../../edits/liveReads.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { createScopePlanContext, planScope } from "../../edits/scopePlan.ts";
@@ -27,10 +26,9 @@ import { planDeletions } from "../../plan/planDeletions.ts";
 import { runUnit } from "../../plan/runUnit.ts";
 import { isUnitFailure } from "../../plan/summary.ts";
 import { toPlan } from "../../plan/toPlan.ts";
-import type { Change, FileEdits } from "../../types/change.ts";
 import type { Plan } from "../../types/plan.ts";
 import type { ObjectOutcome, PlannedObject } from "../../types/plannedObject.ts";
-import type { ObjectEffects } from "../../types/resolutions.ts";
+import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
 import { placeAndDecide } from "../placeAndDecide.ts";
 import { composeSubject, describeObstacles, describePlan, type Obstacles } from "./verdictText.ts";
 
@@ -40,7 +38,7 @@ const doubtVerdicts: readonly FindingVerdict[] = ["failsServerSide", "failsIf", 
 
 const outline = { objectFindings: false } as const;
 
-interface SimulatedApply {
+interface PlannedApply {
   readonly plan: Plan;
   readonly obstacles: Obstacles;
 }
@@ -57,27 +55,25 @@ export interface ReviewExtent {
 
 type SnapshotFinder = (object: LocatedObject) => Snapshot | undefined;
 
-/**
- * Returns the verdict on the next apply after `steps` have been carried out. `scope.file` is the applied manifest or
- * rendering. `options` describe the apply options in `steps`, and `effects` are the results of simulating the steps.
- */
-export async function judgeApply(
+export interface JudgedSteps extends Pick<Trial, "steps" | "edited">, Partial<Pick<Trial, "played">> {
+  readonly preview?: Pick<Preview, "options" | "effects">;
+}
+
+/** `scope.file` is the applied manifest or rendering. */
+export async function describeVerdict(
   scope: FixScope,
   { siblings, name }: ReviewExtent,
-  steps: Change,
-  options: readonly OptionText[],
-  effects: readonly ObjectEffects[] = [],
+  judged: JudgedSteps,
 ): Promise<VerdictAfterEdits> {
+  const { steps, preview: { options = [], effects = [] } = {} } = judged;
   const { context, file, build } = scope;
   const subject = composeSubject(steps, name);
   // The edits add and remove no object, so the unit deletes the same ones before and after them.
   const texts = build?.rendering.files ?? new Map([[getPlanFileName(file), file.text]]);
   const deletions = planDeletions(createScopePlanContext(context), file, texts, outline);
-  const applies: SimulatedApply[] = [];
+  const applies: PlannedApply[] = [];
   for (const part of [scope, ...siblings]) {
-    const isOfPart = ({ path }: FileEdits): boolean => siblings.length === 0 || path === getPlanFileName(part.file);
-    const partSteps = { ...steps, files: steps.files.filter(isOfPart) };
-    const after = await simulateAfterEdits(part, partSteps, part === scope ? deletions : {});
+    const after = await planEditedScope(part, judged, part === scope ? deletions : {});
     if (after === undefined)
       return { outcome: "notChecked", text: `${subject} is not fully checked: the edited files could not be rendered` };
     applies.push(after);
@@ -116,30 +112,23 @@ function listLostObjects({ context, file }: FixScope): readonly string[] {
   return losses.map(({ key }) => `it deletes ${formatObjectKey(key)}`);
 }
 
-/** Undefined if the edited files cannot be rendered. */
-async function simulateAfterEdits(
+/** Undefined if the judge could not read the scope's edited files. */
+async function planEditedScope(
   scope: FixScope,
-  steps: Change,
+  judged: JudgedSteps,
   deletions: PlanFragment,
-): Promise<SimulatedApply | undefined> {
+): Promise<PlannedApply | undefined> {
   const { context, file, build } = scope;
-  const texts = listEditedTexts(steps.files);
-  const path = getPlanFileName(file);
-  if (texts.size === 0) return simulateApply(scope, steps, deletions, context.analysis.getSnapshot);
-  if (build === undefined && texts.size === 1 && texts.has(path)) {
-    const findEdited = simulateEditedFile(context.analysis, file, texts.get(path) ?? "");
-    return simulateApply(scope, steps, deletions, (object) => findEdited(object)?.snapshot);
+  const edited = judged.edited.scopes.get(scope);
+  if (edited === undefined) {
+    const isEdited = judged.steps.files.some(({ path }) => build !== undefined || path === getPlanFileName(file));
+    return isEdited ? undefined : planApply(scope, judged, deletions, context.analysis.getSnapshot);
   }
-  const edited = await renderScope(scope, texts);
-  if (edited === undefined || edited.rendering.refusal !== undefined) return undefined;
+  if (typeof edited === "function") return planApply(scope, judged, deletions, edited);
   return context.builds.withTemporaryBuild(edited, undefined, async (editedBuild) => {
     await fetchPendingLiveObjects(context, editedBuild.file);
-    return simulateApply(
-      { context, file: editedBuild.file, build: editedBuild },
-      steps,
-      deletions,
-      context.analysis.getSnapshot,
-    );
+    const editedScope = { context, file: editedBuild.file, build: editedBuild };
+    return planApply(editedScope, judged, deletions, context.analysis.getSnapshot);
   });
 }
 
@@ -149,12 +138,12 @@ function decidePlan({ context, file, build }: FixScope, fragments: readonly Plan
   return toPlan(runUnit(placeAndDecide(context, plan, file, facts)));
 }
 
-function simulateApply(
+function planApply(
   scope: FixScope,
-  steps: Change,
+  { steps, played }: JudgedSteps,
   deletions: PlanFragment,
   getEditedSnapshot: SnapshotFinder,
-): SimulatedApply {
+): PlannedApply {
   const { file, context } = scope;
   const { analysis } = context;
   const outcomesByKey = new Map<PlannedObject["object"], { outcome: ObjectOutcome; snapshot: Snapshot }>();
@@ -165,10 +154,9 @@ function simulateApply(
       const uncompared = analysis.getSnapshots(file, object.yamlDocument)[object.objectIndex];
       return uncompared === undefined ? [] : readFindings(name, uncompared);
     }
-    const editedSnapshot = getEditedSnapshot(object);
+    const editedSnapshot = played?.get(object.summary.id) ?? getEditedSnapshot(object);
     if (editedSnapshot === undefined) return { ...noObstacles, doubts: [`the edit of ${name} could not be simulated`] };
-    const commanded = withCommands(editedSnapshot, steps.commands.get(object.summary.id) ?? []) ?? editedSnapshot;
-    const snapshot = withApplyOptions(commanded, steps.options);
+    const snapshot = withApplyOptions(editedSnapshot, steps.options);
     const outcome = summarizeOutcome(snapshot, true, true);
     outcomesByKey.set(object.summary.key, { outcome, snapshot });
     return findObstaclesOfObject(name, snapshot, outcome);
