@@ -72,9 +72,8 @@ export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) 
     return undefined;
   if (hasUnpassedPatch(snapshot, field.path)) return isAvailable("take-theirs") ? "take-theirs" : undefined;
   const intents = listDecidedIntents(dispute);
-  return [...(intents.length > 0 && needsTakeOver(dispute) ? (["take-over"] as const) : []), ...intents].find(
-    (intent) => !vetoes.some((veto) => veto(dispute, intent)) && isAvailable(intent),
-  );
+  const lastingIntents: readonly Intent[] = intents.length > 0 && needsTakeOver(dispute) ? ["take-over"] : intents;
+  return lastingIntents.find((intent) => !vetoes.some((veto) => veto(dispute, intent)) && isAvailable(intent));
 }
 
 /** Whether a harmless force would end only this conflict, and the next edit of the object would bring another. */

@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { cli } from "../../support/cli.ts";
 import { manifest, printLive, setUp } from "../../support/resolve.ts";
 
 /** `times` has the hour of each manager's last write. */
@@ -49,14 +50,38 @@ describe("a hotfix that the file has", () => {
   });
 });
 
-test("a take-over goes before a harmless force that would leave the next edit to conflict", async () => {
-  const variable = (more: string): string => `        env:\n        - name: POD\n${more}`;
-  const reference = "          valueFrom:\n            fieldRef: {fieldPath: metadata.name";
-  const text = manifest + variable(`${reference}}\n`);
-  const created = `${text.replace("kind: Deployment\n", "").replace(" # pinned", "").replace("name}", "name, apiVersion: v1}")}`;
-  const live = created.replace(/[^:\n]$/gm, "$& # @kubectl-create=Update");
-  const { fields } = await setUpLive(text, live).runJson("resolve --yes");
-  expect(fields).toMatchObject([{ chosen: "take-over" }]);
+describe("a harmless force that would leave the next edit to conflict", () => {
+  /** `kubectl create` has made the object from the file, with `more` lines for its container. */
+  function setUpCreated(more: string) {
+    const text = `${manifest}        env:\n        - name: POD\n          valueFrom:\n            fieldRef: {fieldPath: metadata.name}\n`;
+    const created = text
+      .replace("kind: Deployment\n", "")
+      .replace(" # pinned", "")
+      .replace("name}", "name, apiVersion: v1}");
+    return setUpLive(text, (created + more).replace(/[^:\n]$/gm, "$& # @kubectl-create=Update"));
+  }
+
+  test("gives way to the take-over", async () => {
+    expect((await setUpCreated("").runJson("resolve --yes")).fields).toMatchObject([{ chosen: "take-over" }]);
+  });
+
+  test("is not made unasked if the take-over would delete a field", async () => {
+    const { fields } = await setUpCreated("        workingDir: /srv\n").runJson("resolve --yes");
+    expect(fields).toContainEqual(expect.objectContaining({ code: "apply-conflict", chosen: null }));
+  });
+});
+
+test.each([
+  ["no warning if another manager has replaced its value", "bmV3", false],
+  ["a warning if the user's own value stays", "b2xk", true],
+])("the removal of a Secret's key gets %s", async (_, value, isWarning) => {
+  const applied = '{"kind":"Secret","data":{"user":"d2Vi","password":"b2xk"}}';
+  const { root } = setUpLive(
+    "kind: Secret\ndata:\n  user: d2Vi\n",
+    `metadata:\n  annotations:\n    kubectl.kubernetes.io/last-applied-configuration: '${applied}' # @kubectl-last-applied\ndata:\n  user: d2Vi # @kubectl\n  password: ${value} # @kubectl-patch=Update\n`,
+  );
+  const line = "check -f web.yaml --live live.json --field-manager kubectl --server-side --fail-on warning";
+  expect((await cli(line, { cwd: root })).code).toBe(isWarning ? 1 : 0);
 });
 
 describe("another deployer", () => {

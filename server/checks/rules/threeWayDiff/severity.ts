@@ -153,10 +153,13 @@ export function isLeftToServer(snapshot: Snapshot, row: DiffRow): boolean {
 }
 
 /** Whether the user is about to apply the removal of a permission, a traffic rule or a Secret's key. */
-function isPendingRevocation(snapshot: Snapshot, { path, written }: DiffRow): boolean {
+function isPendingRevocation(snapshot: Snapshot, row: DiffRow): boolean {
+  const { path, written } = row;
   if (written !== undefined || equalPaths(path, replicasPath) || findRemoval(snapshot, path) !== "pending")
     return false;
   if (!isSecretData(snapshot, path)) return ["permissions", "traffic"].includes(categorizeField(snapshot, path));
+  // The user's own credential is gone already if another manager has replaced it.
+  if (isHandedOver(snapshot, row)) return false;
   // An empty key granted nothing: it only held the place for its writer.
   const base = findFieldBase(snapshot, path);
   return base.kind !== "proven" || base.value === null || !isEmptySecretValue(base.value);
