@@ -14,6 +14,8 @@ import { mapConcurrently } from "../../io/async/public.ts";
 import {
   type CrdWithFile,
   decodeText,
+  findReadRefusal,
+  findRepositoryRoot,
   getErrorCode,
   isInputName,
   joinName,
@@ -192,6 +194,14 @@ function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
   }
 }
 
+/** A link that leaves the repository gets no advice on how to follow it. */
+async function explainLinkedFolder(name: string, link: string, cwd: string): Promise<string> {
+  const root = findRepositoryRoot(cwd);
+  const refusal = root === undefined ? undefined : await findReadRefusal(link, { root });
+  if (refusal?.cause === "link") return refusal.message;
+  return `kubectl refuses a link to a folder ("is a directory"). Add a slash: ${name}/`;
+}
+
 async function listInputFiles(
   name: string,
   { cwd, recursive, includesJsonLines, knownFiles, onVendorFolder, refusesLinkedFolders }: InputReadOptions,
@@ -204,7 +214,7 @@ async function listInputFiles(
     // A folder of the base revision is not on the disk.
     const isLink = lstatSync(absolutePath, { throwIfNoEntry: false })?.isSymbolicLink();
     if (refusesLinkedFolders && isLink && !/[\\/]\.?$|^\.$/.test(name))
-      return [{ name, reason: `kubectl refuses a link to a folder ("is a directory"). Add a slash: ${name}/` }];
+      return [{ name, reason: await explainLinkedFolder(name, absolutePath, cwd) }];
     const files: ListedFile[] = [];
     const folders = [{ name, path: absolutePath }];
     // Like kubectl, does not follow symlinks to folders.
