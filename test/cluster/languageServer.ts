@@ -5,9 +5,15 @@ import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/
 import { serverHeapLimits } from "../../shared/messages.ts";
 import { type LspClient, type LspClientOptions, startLspClient } from "../support/lspClient.ts";
 
-export async function startLanguageServer(options: LspClientOptions): Promise<LspClient> {
-  const bundle = join(import.meta.dirname, "..", "..", "dist", "server.cjs");
-  const child = spawn(process.execPath, [...serverHeapLimits, bundle, "--stdio"], {
+export async function startLanguageServer(
+  options: LspClientOptions,
+  {
+    node = process.execPath,
+    extension = join(import.meta.dirname, "..", ".."),
+  }: { node?: string; extension?: string } = {},
+): Promise<LspClient> {
+  const bundle = join(extension, "dist", "server.cjs");
+  const child = spawn(node, [...serverHeapLimits, bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
   });
   const kill = (): boolean => child.kill("SIGKILL");

@@ -30,6 +30,7 @@ import {
   runScript,
   userPath,
 } from "./installations.ts";
+import { testLanguageServer } from "./languageServerTests.ts";
 import { testManyKinds } from "./manyKindsTests.ts";
 import { testPlantedPasswords } from "./plantedPasswords.ts";
 import { createProject, deployProject } from "./project.ts";
@@ -38,6 +39,10 @@ import { testSignIn } from "./signInTests.ts";
 
 /** The Node.js of VS Code 1.105. The extension runs on it, and shares its code with the command line. */
 const oldestNodeVersion = "22.19.0";
+
+function findOldestNode(): string {
+  return path.join(runInstallScript("cluster/condaPrograms.sh", `nodejs=${oldestNodeVersion}`), "node");
+}
 
 let server: TestServer;
 
@@ -104,9 +109,7 @@ describe("the tarball", () => {
 });
 
 describe.skipIf(isShortRun)("the oldest Node.js", () => {
-  const { openShell } = useInstallation(installTarball, () =>
-    path.join(runInstallScript("cluster/condaPrograms.sh", `nodejs=${oldestNodeVersion}`), "node"),
-  );
+  const { openShell } = useInstallation(installTarball, findOldestNode);
   testInstalledFiles(openShell);
   testAllUses(openShell);
 
@@ -116,6 +119,9 @@ describe.skipIf(isShortRun)("the oldest Node.js", () => {
     expect([minVersion(engines.vscode)?.version, String(version).trim()]).toEqual(["1.105.0", oldestNodeVersion]);
   });
 });
+
+// The types are those of a newer Node.js, so only a run shows a function that this one lacks.
+describe("the packaged language server on the oldest Node.js", () => testLanguageServer(findOldestNode, () => server));
 
 describe("the executable", () => {
   // It needs no Node.js, and ignores the options for the user's own.
