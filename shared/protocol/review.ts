@@ -160,7 +160,7 @@ export interface ReviewRow {
   readonly remarks: readonly string[];
   /** Why a resolution is not among the choices, one sentence each. */
   readonly obstacles: readonly string[];
-  /** For each change that no file can keep, the command that restores it after the apply. It is no step of a choice. */
+  /** For each change that no choice keeps, the command that restores it after the apply. It is no step of a choice. */
   readonly restorations?: readonly Restoration[];
   readonly isContested: boolean;
   /** Whether the apply fails until the field has a choice. */

@@ -23,7 +23,7 @@ import { withApplyOptions } from "./steps.ts";
 import { type FieldChange, hasLiveValue, withLiveValue } from "./writeLiveValue.ts";
 
 /**
- * For a change that no file can keep, as with a vendor's manifest. Undefined if the value may be secret, if the patch
+ * For a change that no choice keeps, as with a vendor's manifest. Undefined if the value may be secret, if the patch
  * would undo an edit of the files, or if a controller would undo the patch.
  */
 export function planRestoration(dispute: Dispute): AdvisedCommand | undefined {
