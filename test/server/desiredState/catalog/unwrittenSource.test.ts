@@ -23,5 +23,7 @@ test.each([
     ),
   });
   const { refusal } = (await render("apps/web.yaml")).rendering;
-  expect([refusal?.message, refusal?.failure !== undefined]).toEqual(["./wbe is not in this repository", isCertain]);
+  const doubt = isCertain ? "" : " (the cause may be that its source is another branch or repository)";
+  expect(refusal?.message).toBe(`./wbe is not in this repository${doubt}`);
+  expect(refusal?.failure !== undefined).toBe(isCertain);
 });

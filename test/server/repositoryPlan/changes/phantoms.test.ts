@@ -278,7 +278,7 @@ describe("an Application that a pipeline fills in", () => {
     const change = { "argo/shop.yaml": toYaml(application("shop", `envs/${placeholder}`)) };
     expect(await plan(createHistory(chart, change))).toEqual([
       "create Application shop",
-      `envs/${placeholder} is not in this repository`,
+      `envs/${placeholder} is not in this repository (the cause may be a variable in the path)`,
     ]);
   });
 
