@@ -148,6 +148,9 @@ function chooseField(
   const snapshot = finding && getSnapshot(analysis, build, finding.document);
   if (finding === undefined || snapshot === undefined) return fields[0];
   const ofObject = fields.filter(({ index }) => index === finding.document);
+  // A line that names a chart or a remote base stands for whole objects, and the finding's message names its field.
+  const wholeObject = ofObject.find(({ pointer, source }) => pointer === "" && source.isDeclaration);
+  if (wholeObject !== undefined) return wholeObject;
   const paths = ofObject.map(({ pointer }) =>
     jsonPointerToFieldPath(snapshot.object.value, pointer, snapshot.kind.type),
   );
