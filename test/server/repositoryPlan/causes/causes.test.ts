@@ -311,7 +311,7 @@ describe("one cause is one problem", () => {
       ),
     );
     expect(text.match(/^! .*/gm)).toEqual([expect.stringMatching(headline)]);
-    expect(text).toMatch(/:\d+: .*delete Deployment wiki\/wiki/);
+    expect(text).toMatch(/^- Deployment wiki\/wiki: to delete$/m);
     expect(github.match(/^::warning.*/gm)).toEqual([
       expect.stringMatching(/file=apps\/wiki\.yaml,line=16,.*Data loss/),
     ]);
