@@ -11,6 +11,7 @@ import { type KeyPath, valueAtKeyPath, withValueAtKeyPath } from "../../../../sh
 import type { ValueNode } from "../../../../shared/manifest/valueNodes.ts";
 import { listNodes } from "../../../../shared/manifest/valueNodes.ts";
 import { deriveValue } from "./knownValues.ts";
+import { readPrintedScalar } from "./textStructure.ts";
 
 /** Lists the versions of `values` that may end one difference of the rendered `object`, the likeliest first. */
 export function listEntryEdits(values: Value, object: Value, hunk: Hunk): readonly Value[] {
@@ -44,7 +45,7 @@ export function listEntryEdits(values: Value, object: Value, hunk: Hunk): readon
     .map(({ item, offset }) => ({ item, offset, entries: findEntries(values, item, outerItems) }))
     .flatMap(({ item, offset, entries }) => entries.slice(0, 2).map((entry) => ({ item, offset, entry })))
     .toSorted((a, b) => b.entry.share - a.entry.share)
-    .flatMap(({ item, offset, entry }) => addSibling(values, entry, offset, item, toItem(key, wanted)) ?? []);
+    .flatMap(({ item, offset, entry }) => addSibling(values, entry, offset, item, toItem(key, wanted)));
   return [...addOptionalField(values, key, wanted, [object, ...items]), ...asSibling];
 }
 
@@ -150,19 +151,23 @@ function without(values: Value, keys: KeyPath): Value {
 }
 
 /** Adds the entry that relates to `wanted` as `entry` does to `model`. In a list, it goes `offset` places after it. */
-function addSibling(values: Value, entry: ValueNode, offset: number, model: Value, wanted: Value): Value | undefined {
+function addSibling(values: Value, entry: ValueNode, offset: number, model: Value, wanted: Value): readonly Value[] {
   const parentKeys = entry.keys.slice(0, -1);
   const parent = valueAtKeyPath(values, parentKeys);
   const key = entry.keys.at(-1) ?? "";
   if (typeof key === "number") {
     const added = imitate(entry.value, model, wanted);
     return added === undefined
-      ? undefined
-      : withValueAtKeyPath(values, parentKeys, listAt(parent).toSpliced(key + offset, 0, added));
+      ? []
+      : [withValueAtKeyPath(values, parentKeys, listAt(parent).toSpliced(key + offset, 0, added))];
   }
   const [newKey, added] = listAt(imitate([key, entry.value], model, wanted));
-  if (added === undefined || asMap(parent).has(String(newKey))) return undefined;
-  return withValueAtKeyPath(values, [...parentKeys, String(newKey)], added);
+  if (added === undefined || asMap(parent).has(String(newKey))) return [];
+  // A line need not have its neighbour's type, and `toYaml` quotes a string that looks like a number or a boolean.
+  const typed = typeof wanted === "string" && typeof added === "string" ? readPrintedScalar(added) : added;
+  return [...new Set([added, typed])].map((value) =>
+    withValueAtKeyPath(values, [...parentKeys, String(newKey)], value),
+  );
 }
 
 /**

@@ -66,7 +66,7 @@ function splitTomlKey(name: string): readonly string[] {
   return (name.match(/"[^"]*"|[^."]+/g) ?? []).map((key) => key.replaceAll('"', ""));
 }
 
-function readPrintedScalar(text: string): Value {
+export function readPrintedScalar(text: string): Value {
   if (text === "true" || text === "false") return text === "true";
   return String(Number(text)) === text && Number.isFinite(Number(text)) ? Number(text) : text;
 }
