@@ -42,8 +42,12 @@ export async function startBridge(actions: () => Promise<Actions>): Promise<Brid
   const [cert, key] = ["server.crt.pem", "server.key.pem"].map((name) => readFileSync(path.join(certificates, name)));
   const cluster = createTlsServer({ cert, key }, (request, response) => {
     clusterRequests.push(request.url ?? "");
-    const body = { kind: "Status", apiVersion: "v1", status: "Failure", reason: "NotFound", code: 404 };
-    response.writeHead(404, { "content-type": "application/json" }).end(JSON.stringify(body));
+    // It has no kinds. Without the core group it would count as a wrong address.
+    const [status, body] =
+      request.url === "/api/v1"
+        ? [200, { kind: "APIResourceList", groupVersion: "v1", resources: [] }]
+        : [404, { kind: "Status", apiVersion: "v1", status: "Failure", reason: "NotFound", code: 404 }];
+    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   });
   return {
     url: `http://127.0.0.1:${await listening(server)}`,
