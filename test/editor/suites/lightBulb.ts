@@ -14,7 +14,7 @@ import {
   statusItem,
 } from "./editor.ts";
 import { picture, press, shows, statusBar, textsOf } from "./page.ts";
-import { acceptReview, closeReview, showsInReview } from "./review.ts";
+import { acceptReviewAndCopy, closeReview, showsInReview } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
 /** A file, and a part of a field's value in it. */
@@ -50,7 +50,9 @@ async function choose([file, text]: Place, title: string, pictureName: string): 
   if (opensReview) {
     await showsInReview("Save");
     await picture(`${pictureName}-review`);
-    await acceptReview("Save");
+    // Each review after the hotfix was kept ends with the step that makes the image the user's again.
+    assert.match(await acceptReviewAndCopy("Save"), /^kubectl patch /);
+    await closeReview();
   } else {
     await eventually("the edit", () => listTexts() !== textsBefore);
   }
