@@ -100,7 +100,8 @@ describe("the PVC of a HelmRelease whose chart cannot be rendered", () => {
       [releaseFile]: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: other}\n",
       "live.yaml": [/ {4}inventory:\n {6}entries:\n {6}- id: shop_data__.*?(?= {4}lastAttemptedConfigDigest)/s, ""],
     });
-    expect(listLosses(JSON.stringify(report))).toEqual(["data"]);
+    // The HelmRelease stands for any other data, since its release cannot be read.
+    expect(listLosses(JSON.stringify(report))).toEqual(["data", "shop"]);
   });
 });
 

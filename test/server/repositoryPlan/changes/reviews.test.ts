@@ -84,7 +84,8 @@ test("what breaks in several clusters is said once, above the diffs and in the h
   expect(stdout).toMatch(
     /^### .*; 2 warnings\n.*#### Likely to break\n\n[^\n]*a of apps \(clusters\/prod, clusters\/staging\) ` at/s,
   );
-  expect(stdout.match(/To keep it/g)).toHaveLength(1);
+  expect(stdout.match(/Keep it, or remove the reference/g)).toHaveLength(1);
+  expect(stdout).not.toContain("To keep");
   expect(stdout).toContain("` web:1 → 2 `");
 });
 

@@ -90,9 +90,13 @@ describe.each<[string, string, readonly string[], object]>([
     ["moved to another namespace", build(["claim.yaml", "settings.yaml"], { namespace: "store" })],
     ["given a prefix", build(["claim.yaml", "settings.yaml"], { namePrefix: "new-" })],
     ["deleted by a patch", build(["claim.yaml", "settings.yaml"], { patches: [deleteClaim] })],
-    ["removed with its unit", { "apps/db.yaml": undefined }],
   ])("loses a claim that is %s", async (_, change) => {
     expect(await listLosses(tree, change)).toEqual(["shop/data"]);
+  });
+
+  test("loses a claim that is removed with its unit, and may lose those of an unknown chart", async () => {
+    const chartLosses = "helmCharts" in fields ? [expect.stringContaining("may delete the PVCs of release cache")] : [];
+    expect(await listLosses(tree, { "apps/db.yaml": undefined })).toEqual(["shop/data", ...chartLosses]);
   });
 
   test.each<[string, Tree]>([
