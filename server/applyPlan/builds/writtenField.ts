@@ -14,7 +14,7 @@ import { findDocumentAt, type OpenFile } from "../openFiles/openFile.ts";
 import type { AnalyzedFiles } from "./buildAnalysis.ts";
 import type { UnitBuild } from "./builds.ts";
 
-export interface WrittenField {
+export interface SourceLineField {
   /** The index of the rendered object in the build. */
   readonly index: number;
   readonly snapshot: Snapshot;
@@ -35,7 +35,7 @@ export function findWrittenField(
   build: UnitBuild,
   file: OpenFile,
   offset: number,
-): WrittenField | undefined {
+): SourceLineField | undefined {
   const document = findDocumentAt(file, offset);
   const offsetInDocument = offset - (document?.start ?? 0);
   const written =
