@@ -60,7 +60,7 @@ export function toWorkspaceOptions(
     disk: filesOptions,
     catalog: {
       env: createToolEnvironment(options, environment),
-      isBuiltByKubectl: options.deployCommand?.tool === "kubectl",
+      isBuiltByKubectl: options.deployCommand !== undefined && options.kustomize !== undefined,
       sources: createCliSourceResolver(options, environment, roots, typedChart),
     },
     ...(options.live === undefined ? { cluster: loadCluster } : {}),

@@ -105,7 +105,11 @@ export const kustomizationDiscovery: UnitDiscovery = {
       editKustomization: applySpecOptions,
       listResources,
       loadsOutsideRoot: true,
-      toolWithoutPlugins: "Flux",
+      toolWithoutPlugins: {
+        name: "Flux",
+        decryptionAdvice:
+          "List the encrypted files under resources or secretGenerator, and set spec.decryption in the Flux Kustomization",
+      },
       rewritesKustomization: true,
     });
     const rendering = await substituteVariables(

@@ -6,7 +6,7 @@ import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from 
 import { type LocatedValue, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
 import { isInlinePatch, parseGeneratorFileEntry } from "./kustomizationFields.ts";
-import type { ReferencedFile } from "./layerModel.ts";
+import type { ReferencedFile, ToolWithoutPlugins } from "./layerModel.ts";
 import { listExternalReferences } from "./localPart.ts";
 
 /** Reads a file that a kustomization or its generator names. Throws `RenderError`. */
@@ -16,16 +16,15 @@ type ReadInput = (name: string, role: "yaml" | "raw") => Promise<ReferencedFile>
  * Throws if an entry of `generators`, `transformers` or `validators` configures a plugin, since kustomize fails on such
  * an entry when plugins are disabled.
  */
-export async function refusePlugin(entry: LocatedValue, tool: string, readInput: ReadInput): Promise<void> {
+export async function refusePlugin(entry: LocatedValue, tool: ToolWithoutPlugins, readInput: ReadInput): Promise<void> {
   const isPlugin = (config: Value): boolean => /^(?!builtin$)[\w./-]+$/.test(stringAt(config, "apiVersion") ?? "");
   const plugin = (await readConfigs(entry, readInput))?.find(({ value }) => isPlugin(value))?.value;
   const kind = stringAt(plugin, "kind");
   if (plugin === undefined || kind === undefined) return;
   const nextStep =
-    tool !== "Flux" || listEncryptedSources(plugin) === undefined
-      ? "Commit the plugin's output, and list that under resources"
-      : "List the encrypted files under resources or secretGenerator, and set spec.decryption in the Flux Kustomization";
-  const message = `${tool} runs no kustomize plugins, and ${kind.slice(0, 100)} is one`;
+    (listEncryptedSources(plugin) && tool.decryptionAdvice) ??
+    "Commit the plugin's output, and list that under resources";
+  const message = `${tool.name} runs no kustomize plugins, and ${kind.slice(0, 100)} is one`;
   throw new RenderError("broken", message, locateValueOnly(entry), { nextStep, failure: {} });
 }
 

@@ -58,14 +58,20 @@ export interface DeployerBuildOptions extends Pick<KustomizeReadOptions, "loadsO
   editKustomization(fields: KustomizationFields): KustomizationFields;
   /** Lists the resources for the kustomization that the deployer generates if the folder has none. */
   listResources?(): Promise<readonly string[]>;
-  /** The deployer's name, if it always builds with plugins disabled. */
-  readonly toolWithoutPlugins?: string;
+  /** Set if the deployer always builds with plugins disabled. */
+  readonly toolWithoutPlugins?: ToolWithoutPlugins;
   /** True if the deployer drops the unknown keys of the folder's own kustomization, and turns numbers into strings. */
   readonly rewritesKustomization?: boolean;
   /** True if the deployer can build with `--enable-helm`. */
   readonly inflatesCharts?: boolean;
   /** True if the deployer passes the cluster's Kubernetes version and API versions to the charts in `helmCharts`. */
   readonly passesCapabilities?: boolean;
+}
+
+export interface ToolWithoutPlugins {
+  readonly name: string;
+  /** How to have the tool decrypt files itself, if it can. */
+  readonly decryptionAdvice?: string;
 }
 
 export function isLayer(resource: KustomizeLayer | ReferencedFile): resource is KustomizeLayer {

@@ -303,7 +303,7 @@ function createLayerReader(
     const { file, fields: originalFields } = await readKustomization(folder, referrer, overrides);
     const fields = overrides?.editKustomization(originalFields) ?? originalFields;
     const { toolWithoutPlugins } = options.overrides ?? {
-      toolWithoutPlugins: isPlainKubectl ? "kubectl apply -k" : undefined,
+      toolWithoutPlugins: isPlainKubectl ? { name: "kubectl apply -k" } : undefined,
     };
     if (toolWithoutPlugins !== undefined)
       for (const entry of listEntries(fields, "generators", "transformers", "validators"))
