@@ -10,7 +10,7 @@ import type { Value } from "../../../fieldpath/value.ts";
 import type { BranchVersions, CommitHistory, HistoryCommit, HistoryRequest } from "../../model/history.ts";
 import { isSimulated, type Snapshot } from "../../model/snapshot.ts";
 import { isEntryOfApplier } from "../../owners/owners.ts";
-import { findLastWrite, fitsLastWrite, type LastWrite, readEntryTime } from "./lastWrite.ts";
+import { findLastWriteOfVersions, fitsLastWrite, type LastWrite, readEntryTime } from "./lastWrite.ts";
 
 export interface AppliedVersions {
   /**
@@ -70,6 +70,7 @@ export interface AppliedVersions {
 interface Search {
   readonly snapshot: Snapshot;
   readonly history: CommitHistory;
+  readonly write: LastWrite | undefined;
   readonly unreadVersions: Set<string>;
   readonly unreadOrigins: Set<string>;
 }
@@ -101,7 +102,11 @@ export const nothingFound: Omit<AppliedVersions, "request"> = {
 const recentCommitCount = 4;
 
 export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedVersions {
-  const search: Search = { snapshot, history, unreadVersions: new Set(), unreadOrigins: new Set() };
+  const write = findLastWriteOfVersions(snapshot, (time) => {
+    const commit = history.commits.find(({ committedAt }) => committedAt <= time);
+    return commit && history.findVersion(commit.id)?.manifest;
+  });
+  const search: Search = { snapshot, history, write, unreadVersions: new Set(), unreadOrigins: new Set() };
   const found = findByRevision(search) ?? {
     ...findByTime(search),
     untimed: listUntimedVersions(search),
@@ -151,8 +156,7 @@ function selectLastBefore({ commits }: CommitHistory, entry: ManagedFieldsEntry)
 }
 
 function listUntimedVersions(search: Search): AppliedVersions["untimed"] {
-  const { snapshot, history } = search;
-  const write = findLastWrite(snapshot);
+  const { snapshot, history, write } = search;
   if (write?.entry?.operation !== "Apply") return [];
   return listWrites(snapshot).flatMap((laterWrite) => {
     const time = readEntryTime(laterWrite) ?? 0;
@@ -165,8 +169,7 @@ function listUntimedVersions(search: Search): AppliedVersions["untimed"] {
 }
 
 function listCommitsBeforeLaterWrites(search: Search): AppliedVersions["beforeLaterWrites"] {
-  const { snapshot, history } = search;
-  const write = findLastWrite(snapshot);
+  const { snapshot, history, write } = search;
   if (write === undefined || write.entry?.operation === "Update") return [];
   return listWrites(snapshot).flatMap((laterWrite) => {
     const time = readEntryTime(laterWrite) ?? Number.POSITIVE_INFINITY;
@@ -225,11 +228,10 @@ function selectFittingVersions(
  * The commits down to the newest one before the deployer's last write. A complete history without such a commit counts
  * as a whole, since users often apply before their first commit.
  */
-function listCommitsSinceLastWrite({ snapshot, history }: Search): {
+function listCommitsSinceLastWrite({ history, write }: Search): {
   readonly laterCommits: readonly HistoryCommit[];
   readonly precedesLastWrite: boolean;
 } {
-  const write = findLastWrite(snapshot);
   if (write === undefined || history.isPinned) return { laterCommits: [], precedesLastWrite: false };
   const anchorIndex = history.commits.findIndex((commit) => precedesWrite(commit, write));
   if (anchorIndex < 0) return { laterCommits: history.isComplete ? history.commits : [], precedesLastWrite: false };
@@ -241,8 +243,7 @@ function nameCommit(id: string): string {
 }
 
 function findByTime(search: Search): Candidates {
-  const { snapshot, history } = search;
-  const write = findLastWrite(snapshot);
+  const { snapshot, history, write } = search;
   if (write === undefined) return findBeforeAnyWrite(search);
   const anchorIndex = history.commits.findIndex((commit) => precedesWrite(commit, write));
   const commits = selectSinceCreation(

@@ -27,7 +27,6 @@ import {
 import { type HelmReleaseMetadataEntry, listHelmReleaseMetadata } from "../../owners/releaseOwnership.ts";
 import { hasDeployedManifest } from "../../owners/roles.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
-import { memoizeByHistory } from "./memoizeByHistory.ts";
 
 export interface LastWrite {
   /**
@@ -48,18 +47,22 @@ export interface LastWrite {
  * Finds the last apply that changed the object. An apply that changes nothing cannot be seen, because it does not
  * update the time of the managedFields entry.
  */
-export function findLastWrite(snapshot: Snapshot): LastWrite | undefined {
-  return computeLastWrite(snapshot, snapshot.object);
-}
+export const findLastWrite: (snapshot: Snapshot) => LastWrite | undefined = memoize((snapshot) =>
+  findLastWriteOfVersions(snapshot, () => undefined),
+);
 
-const computeLastWrite = memoizeByHistory((snapshot): LastWrite | undefined => {
+/** Returns the object's version in the files at a time, if it is known. */
+type VersionFinder = (time: number) => Value | undefined;
+
+/** Like `findLastWrite`, but a write whose entry has vanished may also have sent an earlier version of the file. */
+export function findLastWriteOfVersions(snapshot: Snapshot, findVersionAt: VersionFinder): LastWrite | undefined {
   const { live, applier } = snapshot;
   if (live.state !== "live" || !applier.decided || isSimulated(live)) return undefined;
   const entries = live.live.managedFields.toSorted((a, b) => (readEntryTime(b) ?? 0) - (readEntryTime(a) ?? 0));
   const ownEntry =
     findAppliersManagedFieldsEntry(snapshot) ?? entries.find((candidate) => isEntryOfApplier(snapshot, candidate));
   const entry = ownEntry ?? entries.find((candidate) => hasDeployedManifest(snapshot, candidate));
-  if (entry === undefined) return findVanishedWrite(snapshot, live.live);
+  if (entry === undefined) return findVanishedWrite(snapshot, live.live, findVersionAt);
   // An entry has no timestamp if its apply changed no value. That apply sent the same values as the former deployer, so
   // use the time of the former deployer's entry.
   const timedEntry =
@@ -68,7 +71,7 @@ const computeLastWrite = memoizeByHistory((snapshot): LastWrite | undefined => {
   return time === undefined
     ? undefined
     : { by: entry === ownEntry ? "own" : "former", entry, earliest: time, latest: time };
-});
+}
 
 export function readEntryTime({ time }: ManagedFieldsEntry): number | undefined {
   return parseTime(time);
@@ -117,7 +120,7 @@ export const hasNeverApplied: (snapshot: Snapshot) => boolean = memoize((snapsho
   return createdAt !== undefined && writtenAt !== undefined && Math.abs(writtenAt - createdAt) <= 1_000;
 });
 
-function findVanishedWrite(snapshot: Snapshot, live: LiveObject): LastWrite | undefined {
+function findVanishedWrite(snapshot: Snapshot, live: LiveObject, findVersionAt: VersionFinder): LastWrite | undefined {
   const createdAt = readCreationTime(live);
   if (createdAt === undefined || listTrackingMetadata(snapshot).length > 0) return undefined;
   const writeTimes = live.managedFields.map((entry) => readEntryTime(entry) ?? Number.POSITIVE_INFINITY);
@@ -125,9 +128,7 @@ function findVanishedWrite(snapshot: Snapshot, live: LiveObject): LastWrite | un
   if (writeTimes.some((time) => time < createdAt)) return undefined;
   const latest = Math.max(createdAt, ...writeTimes);
   // The file may have got a live value only since, as by Take theirs.
-  const history = snapshot.committed?.();
-  const commit = history?.commits.find(({ committedAt }) => committedAt <= latest);
-  const versions = [snapshot.object.value, commit && history?.findVersion(commit.id)?.manifest].filter(isMap);
+  const versions = [snapshot.object.value, findVersionAt(latest)].filter(isMap);
   return versions.some((manifest) => mayHaveLostAllFields(snapshot, live, manifest))
     ? { by: "vanished", entry: undefined, earliest: createdAt, latest }
     : undefined;
