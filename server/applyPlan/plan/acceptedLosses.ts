@@ -1,6 +1,7 @@
 /** Lists the losses of data that the user has accepted, for the end of every report and for the editor. */
 
-import { type AcceptedLoss, describeAcceptor } from "../../../shared/ownership/model/acceptedLoss.ts";
+import { describeAcceptor } from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
+import type { AcceptedLoss } from "../../../shared/ownership/model/finding.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { Plan } from "../types/plan.ts";

@@ -4,7 +4,7 @@
  */
 
 import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
-import { isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
+import { isAcceptedLoss } from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import { type Severity, verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import type { RowEffect } from "../../checks/rules/public.ts";

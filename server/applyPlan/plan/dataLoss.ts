@@ -3,7 +3,7 @@
  * objects, once.
  */
 
-import { reportsLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
+import { reportsLoss } from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";

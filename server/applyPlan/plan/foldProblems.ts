@@ -2,7 +2,7 @@
  * Merges the findings that share a cause, for display. The plans, the counts and the JSON report keep every finding.
  */
 
-import { isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
+import { isAcceptedLoss } from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import {
   composeFindingHeadline,
   composeMessageWithCommand,

@@ -1,5 +1,5 @@
 /** Moves what the user has accepted as unknowable out of a plan's gaps. Whatever could be checked is still reported. */
-import { acceptLosses, isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
+import { acceptLosses, isAcceptedLoss } from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import type { NotCheckedReason } from "../../desiredState/deployers/public.ts";
 import type { Gap, Plan } from "../types/plan.ts";

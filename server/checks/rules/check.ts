@@ -9,8 +9,8 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
 import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
+import { isAcceptedLoss, reportsLoss } from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
-import { isAcceptedLoss, reportsLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
 import {
   composeAdvice,
   composeFindingMessage,
@@ -35,12 +35,12 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
-import { findDiagnosticRange, isIgnoredAtItem } from "./locateFinding.ts";
+import { findDiagnosticRange, getRuleConfig, isIgnoredAtItem } from "./locateFinding.ts";
 import { belongsToLaterCopy, isOverruledByServer } from "./overruled.ts";
 import type { PlainFinding, RowFinding, Rule, RuleFinding, RuleReport, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 import { selectReports, withoutSilencedRows } from "./selectReports.ts";
-import { applyRuleConfig, getRuleConfig, type RuleConfig } from "./suppression.ts";
+import { applyRuleConfig, type RuleConfig } from "./suppression.ts";
 import { foldConditionalReports } from "./threeWayDiff/conditionalReport.ts";
 import { addRowRemarks } from "./threeWayDiff/rowRemarks.ts";
 import { raiseToRows } from "./threeWayDiff/severity.ts";

@@ -2,11 +2,12 @@
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { clipToFirstLine, type FieldLocation, type Range } from "../../../shared/manifest/model.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
-import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import type { RuleFinding } from "./rule.ts";
-import { hasIgnoreComment } from "./suppression.ts";
+import { hasIgnoreComment, type RuleConfig } from "./suppression.ts";
 
 /**
  * Finds the diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest
@@ -62,6 +63,12 @@ export function isIgnoredAtItem(snapshot: Snapshot, code: string, path: FieldPat
   const parentPath = findExistingPathPrefix(object.value, path, kind.type);
   if (parentPath.length === path.length || parentPath.at(-1)?.kind !== "key") return false;
   return hasIgnoreComment(document.text, code, findDiagnosticRange(snapshot, { path: parentPath }).range);
+}
+
+/** Collects what decides whether the user ignores a finding of this object. */
+export function getRuleConfig({ levels, ignores, document, object, live }: Snapshot): RuleConfig {
+  // A manifest may leave its namespace to the deployer.
+  return { levels, ignores, text: document.text, object: readObjectKey(getUpToDateLiveObject(live) ?? object.value) };
 }
 
 /**

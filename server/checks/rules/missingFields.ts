@@ -12,9 +12,9 @@ import {
   type NonEmptyArray,
 } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
-import { findDiagnosticRange, isIgnoredAtItem } from "./locateFinding.ts";
+import { findDiagnosticRange, getRuleConfig, isIgnoredAtItem } from "./locateFinding.ts";
 import type { RowFinding, RuleFinding } from "./rule.ts";
-import { getRuleConfig, hasIgnoreEntry, isFindingSuppressed } from "./suppression.ts";
+import { hasIgnoreEntry, isFindingSuppressed } from "./suppression.ts";
 
 interface MissingField {
   readonly path: FieldPath;

@@ -1,27 +1,20 @@
 /** Tells whether the user ignores a finding, in `.field-ownership.yaml` or by a comment. */
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import {
   acceptLosses,
   findAcceptingIgnore,
-  type LossAcceptor,
   namesObject,
   reportsLoss,
-} from "../../../shared/ownership/model/acceptedLoss.ts";
-import type { Finding, FindingStatement, ObjectName } from "../../../shared/ownership/model/finding.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+} from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
+import type { Finding, FindingStatement, LossAcceptor, ObjectName } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 
 /** The user's severities and suppressions, with the text that may contain ignore comments. */
 export interface RuleConfig extends Pick<Snapshot, "levels" | "ignores"> {
   readonly text: string;
   /** The object that the findings are about. Absent for a whole unit. */
   readonly object?: ObjectName | undefined;
-}
-
-export function getRuleConfig({ levels, ignores, document, object, live }: Snapshot): RuleConfig {
-  // A manifest may leave its namespace to the deployer.
-  return { levels, ignores, text: document.text, object: readObjectKey(getUpToDateLiveObject(live) ?? object.value) };
 }
 
 /**

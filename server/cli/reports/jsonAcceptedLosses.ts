@@ -1,7 +1,6 @@
 /** The losses of data that the JSON report lists as accepted. */
 
-import type { AcceptedLoss, LossAcceptor } from "../../../shared/ownership/model/acceptedLoss.ts";
-import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
+import type { AcceptedLoss, LossAcceptor, ObjectName } from "../../../shared/ownership/model/finding.ts";
 import {
   type FindingOccurrence,
   listAcceptedLosses,

@@ -7,7 +7,7 @@ import type { ManagedFieldsEntry, PredictionCertainty } from "../../../shared/ap
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
-import { isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
+import { isAcceptedLoss } from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/confidence.ts";
 import { composeAdviceWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";

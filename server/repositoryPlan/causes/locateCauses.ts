@@ -1,7 +1,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
-import { acceptLosses, isAcceptedLoss } from "../../../shared/ownership/model/acceptedLoss.ts";
+import { acceptLosses, isAcceptedLoss } from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import { rewordFinding, verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { memoize } from "../../../shared/util/collections.ts";

@@ -13,7 +13,7 @@ import {
   findAcceptingIgnore,
   getAcceptingCode,
   namesObject,
-} from "../../../shared/ownership/model/acceptedLoss.ts";
+} from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import { type ObjectName, rewordFinding } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { listEditedTexts, withFileText } from "../../applyPlan/edits/public.ts";

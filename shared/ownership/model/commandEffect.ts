@@ -5,7 +5,6 @@
 
 import type { Value } from "../../fieldpath/value.ts";
 import type { DataKindSettings } from "../../manifest/pathRules.ts";
-import type { LiveSource } from "./snapshot.ts";
 
 export type CommandEffect = LiveObjectEffect | UnitEffect;
 
@@ -29,10 +28,7 @@ export type UnitEffect =
       readonly kind: "keepRemovedObject";
       readonly isKeptByNextRun: boolean;
       /** The command's parts, from which one command for several objects is built. */
-      readonly parts: Readonly<Record<"resource" | "annotation", string>> & {
-        readonly source: LiveSource;
-        readonly namespace: string | undefined;
-      };
+      readonly parts: { readonly resource: string; readonly annotation: string; readonly flags: readonly string[] };
     }
   /** A forced server-side apply of these CRDs. */
   | { readonly kind: "applyCrds"; readonly crds: readonly AppliedCrd[] }

@@ -2,7 +2,6 @@ import type { ManagedFieldsEntry, PredictionCertainty } from "../../apply/model.
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import type { FieldOffers } from "../../intents.ts";
 import type { ObjectKey, Range } from "../../manifest/model.ts";
-import type { AcceptedLoss } from "./acceptedLoss.ts";
 import type { CommandEffect } from "./commandEffect.ts";
 
 export type Severity = "error" | "warning" | "information" | "hint";
@@ -82,6 +81,17 @@ export interface ObjectName {
   readonly kind: string;
   readonly namespace: string | undefined;
   readonly name: string;
+}
+
+export type LossAcceptor =
+  /** An entry of `ignores` that names the object. */
+  | { readonly kind: "ignores"; readonly file: string; readonly line: number }
+  | { readonly kind: "comment" | "severities" | "dataKinds" | "outOfScope" };
+
+export interface AcceptedLoss {
+  /** Undefined for data whose objects have no known names, such as the PVCs of a chart that was not fetched. */
+  readonly object: ObjectName | undefined;
+  readonly by: LossAcceptor;
 }
 
 /** The parts of a finding's message. Code reads these; it never parses the message. */

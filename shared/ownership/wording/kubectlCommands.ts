@@ -67,16 +67,15 @@ export function getCommandContext(source: LiveSource | undefined): {
 }
 
 /** Builds a kubectl command line, or returns undefined if it contains unsafe characters. */
-export function composeKubectlCommand(
-  { source, namespace }: KubectlTarget,
-  args: readonly string[],
-): string | undefined {
+export function composeKubectlCommand(target: KubectlTarget, args: readonly string[]): string | undefined {
+  return composeCommandLine(["kubectl", ...args, ...listTargetFlags(target)]);
+}
+
+function listTargetFlags({ source, namespace }: KubectlTarget): readonly string[] {
   const { kubeconfig, context } = getCommandContext(source);
-  const words = ["kubectl", ...args];
-  if (kubeconfig !== undefined) words.push(`--kubeconfig=${kubeconfig}`);
-  if (context !== undefined) words.push(`--context=${context}`);
-  if (namespace !== undefined) words.push(`--namespace=${namespace}`);
-  return composeCommandLine(words);
+  return Object.entries({ kubeconfig, context, namespace }).flatMap(([name, value]) =>
+    value === undefined ? [] : `--${name}=${value}`,
+  );
 }
 
 /**
@@ -220,9 +219,8 @@ export function buildKeepCommand(
   purpose: string,
   isKeptByNextRun: boolean,
 ): AdvisedCommand | undefined {
-  const { source, namespace } = target;
-  const parts = { source, namespace, resource: formatResourceArgument(target), annotation };
-  return toAdvisedCommand(source, purpose, composeKeepLine([parts]), {
+  const parts = { resource: formatResourceArgument(target), annotation, flags: listTargetFlags(target) };
+  return toAdvisedCommand(target.source, purpose, composeKeepLine([parts]), {
     kind: "keepRemovedObject",
     isKeptByNextRun,
     parts,
@@ -243,15 +241,12 @@ export function joinKeepCommands(commands: readonly AdvisedCommand[]): AdvisedCo
 function composeKeepLine(
   objects: readonly Extract<CommandEffect, { kind: "keepRemovedObject" }>["parts"][],
 ): string | undefined {
-  const calls = [...groupBy(objects, ({ namespace, annotation }) => `${namespace} ${annotation}`).values()].map(
-    (group) =>
-      composeKubectlCommand(group[0], [
-        "annotate",
-        "--overwrite",
-        ...group.map(({ resource }) => resource),
-        group[0].annotation,
-      ]),
-  );
+  const groups = groupBy(objects, ({ annotation, flags }) => [annotation, ...flags].join("\n"));
+  const calls = [...groups.values()].map((group) => {
+    const [{ annotation, flags }] = group;
+    const resources = group.map(({ resource }) => resource);
+    return composeCommandLine(["kubectl", "annotate", "--overwrite", ...resources, annotation, ...flags]);
+  });
   return calls.includes(undefined) ? undefined : calls.join("; ");
 }
 

@@ -10,8 +10,8 @@ import {
   judgeDeletion,
   listClaimTemplateNames,
 } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import type { AcceptedLoss } from "../../../../shared/ownership/model/acceptedLoss.ts";
 import type { DataEvidence, DataImpact } from "../../../../shared/ownership/model/data.ts";
+import type { AcceptedLoss } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
 import { formatList } from "../../../../shared/util/text.ts";

@@ -1,8 +1,8 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
+import { findAcceptingIgnore, namesObject } from "../../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import { isDataLoss, judgeDeletion } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import { findAcceptingIgnore, namesObject } from "../../../../shared/ownership/model/acceptedLoss.ts";
 import type { DataImpact } from "../../../../shared/ownership/model/data.ts";
 import {
   type DeletionDoubt,

@@ -3,20 +3,9 @@
  * accepted it, so that it fails nothing and every report can still name it.
  */
 
-import { formatObjectKey } from "../wording/words.ts";
-import type { Finding, FindingStatement, ObjectName } from "./finding.ts";
-import type { RuleSuppression } from "./snapshot.ts";
-
-export type LossAcceptor =
-  /** An entry of `ignores` that names the object. */
-  | { readonly kind: "ignores"; readonly file: string; readonly line: number }
-  | { readonly kind: "comment" | "severities" | "dataKinds" | "outOfScope" };
-
-export interface AcceptedLoss {
-  /** Undefined for data whose objects have no known names, such as the PVCs of a chart that was not fetched. */
-  readonly object: ObjectName | undefined;
-  readonly by: LossAcceptor;
-}
+import type { Finding, FindingStatement, LossAcceptor, ObjectName } from "../../model/finding.ts";
+import type { RuleSuppression } from "../../model/snapshot.ts";
+import { formatObjectKey } from "../../wording/words.ts";
 
 /** The code under which an object's deletion is accepted, whichever rule reports it. */
 const deletionCode = "removes-object";
