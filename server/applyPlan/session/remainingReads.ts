@@ -16,14 +16,17 @@ interface RemainingReadOptions {
   readonly batchIntervalMs: number;
 }
 
-/** Resolves to whether an object was read for the first time. A call does nothing while another reads the file. */
+/**
+ * Resolves to whether an object was read for the first time. While another call reads the file, a call does nothing,
+ * unless it wants fresh answers, as after a save.
+ */
 type RemainingReader = (file: OpenFile, keys: readonly ObjectKey[], maxAgeMs: number) => Promise<boolean>;
 
 export function createRemainingReads(
   { live, namespaces, objectsPerFile: batchSize }: SnapshotDependencies,
   { isWanted, batchIntervalMs }: RemainingReadOptions,
 ): RemainingReader {
-  const filesBeingRead = new WeakSet<OpenFile>();
+  const runningReads = new WeakMap<OpenFile, Promise<boolean>>();
 
   async function readBatches(file: OpenFile, keys: readonly ObjectKey[], maxAgeMs: number): Promise<boolean> {
     const { target } = file;
@@ -44,9 +47,11 @@ export function createRemainingReads(
   }
 
   return async (file, keys, maxAgeMs) => {
-    if (filesBeingRead.has(file)) return false;
-    filesBeingRead.add(file);
-    return readBatches(file, keys, maxAgeMs).finally(() => filesBeingRead.delete(file));
+    while (maxAgeMs === 0 && runningReads.has(file)) await runningReads.get(file);
+    if (runningReads.has(file)) return false;
+    const read = readBatches(file, keys, maxAgeMs).finally(() => runningReads.delete(file));
+    runningReads.set(file, read);
+    return read;
   };
 }
 
