@@ -26,7 +26,7 @@ import {
   ranks,
 } from "../../checks/printers/public.ts";
 import { removesObject, staysAsLive } from "../../checks/rules/public.ts";
-import { printEntry } from "../reports/dataLoss.ts";
+import { printAcceptingEntry } from "../reports/dataLoss.ts";
 import { groupFindingsByCause } from "../reports/findingGroups.ts";
 import {
   type FindingLayout,
@@ -114,7 +114,7 @@ function toChangedObject(
         isSaidByRows(finding, rows) || finding.detail,
         finding.warnings,
         finding.isDisputed || finding.command?.line,
-        finding.acceptingEntries?.map(printEntry),
+        finding.acceptingEntries?.map(printAcceptingEntry),
       ].join(),
     };
     return rows.map((row, index) => ({

@@ -48,7 +48,7 @@ export function adviseOnAcceptingLosses(
   if (losses.length > 0 && entries.length === 0)
     return [{ sentence: "If the loss is meant, pass --fail-on error", lines: [] }];
   return [...groupBy(entries, ({ file }) => file)].map(([file, group]) => {
-    const lines = [...new Set(group.map(printEntry))];
+    const lines = [...new Set(group.map(printAcceptingEntry))];
     const [condition, line] = lines.length === 1 ? ["the loss", "this line"] : ["a loss", "only that object's line"];
     const step = group[0].isNewFile
       ? `create ${getFileName(file)} with "paths:", and add ${line} below that`
@@ -65,6 +65,6 @@ export function describeAcceptingLosses(findings: readonly PlanFinding[], run: P
 }
 
 /** An entry has one line, so that it fits any indentation and any format. */
-export function printEntry({ rule }: AcceptingEntry): string {
+export function printAcceptingEntry({ rule }: AcceptingEntry): string {
   return `- ${printFlowStyleYaml(fromPlainJson(rule))}`;
 }

@@ -43,7 +43,7 @@ import { countRunTotals, type PlanRun, type RunCounts } from "../model.ts";
 import { type JsonHunk, toJsonHunk } from "../resolve/hunkJson.ts";
 import { type ListedResolution, listJsonResolutions } from "../resolve/repeatedParts.ts";
 import { toOneBased } from "./annotations.ts";
-import { printEntry } from "./dataLoss.ts";
+import { printAcceptingEntry } from "./dataLoss.ts";
 import { type JsonAcceptedLoss, listJsonAcceptedLosses } from "./jsonAcceptedLosses.ts";
 import { type JsonRow, toJsonRow } from "./jsonRows.ts";
 import { createFirstCopyFinder } from "./repeatedCommands.ts";
@@ -322,7 +322,10 @@ function toJsonFinding(
     ...(sameCommandAs !== undefined && { sameCommandAs }),
     dataLoss: finding.dataLoss === true,
     ...(finding.acceptingEntries && {
-      accept: finding.acceptingEntries.map((entry) => ({ file: getFileName(entry.file), entry: printEntry(entry) })),
+      accept: finding.acceptingEntries.map((entry) => ({
+        file: getFileName(entry.file),
+        entry: printAcceptingEntry(entry),
+      })),
     }),
     unit: plan.unit.id,
     file: getFileName(finding.file),
