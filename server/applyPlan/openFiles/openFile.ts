@@ -28,7 +28,7 @@ import type { ApplyUnit, VersionedId } from "../../desiredState/deployers/public
 import type { Derived, GraphInput, IncrementalGraph } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { DeployerObject, FileRole } from "../../io/files/public.ts";
-import type { SourceFile } from "../types/session.ts";
+import type { SourceFile } from "../types/sourceFile.ts";
 
 /** One YAML document of an open file. It keeps its identity across edits unless the content to analyze changes. */
 export interface YamlDocument {

@@ -5,7 +5,8 @@ import { groupBy } from "../../../shared/util/collections.ts";
 import { getControllerKey, getSettingsObjectKeys, listNamesakeAncestors } from "../../desiredState/deployers/public.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject, FileRole, ResolvedProjectConfig, WorkspaceFiles } from "../../io/files/public.ts";
-import type { ConfirmDataKinds, SourceFile } from "../types/session.ts";
+import type { ConfirmDataKinds } from "../types/session.ts";
+import type { SourceFile } from "../types/sourceFile.ts";
 import { type FileConfig, OpenFile } from "./openFile.ts";
 import { type ClusterObjectKey, getTargetId, type TargetResolver, withoutNamespace } from "./targets.ts";
 

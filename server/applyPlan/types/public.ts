@@ -57,5 +57,5 @@ export type {
   SessionOptions,
   SessionSubject,
   SharedDryRuns,
-  SourceFile,
 } from "./session.ts";
+export type { SourceFile } from "./sourceFile.ts";
