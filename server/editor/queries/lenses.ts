@@ -109,7 +109,9 @@ function joinVerdicts(
     const sorted = (changing.length > 0 ? changing : verdicts).toSorted(
       (a, b) => rankByUrgency(a.outcome) - rankByUrgency(b.outcome),
     );
-    const title = joinTitles([...new Set(sorted.map((verdict) => verdict.title))]);
+    // What is not checked needs no lens of its own, but a change beside it must not read as the whole result.
+    const unchecked = verdicts.filter(({ outcome }) => outcome === "notChecked");
+    const title = joinTitles([...new Set([...sorted, ...unchecked].map((verdict) => verdict.title))]);
     const isOnlyConflicts = sorted.every((verdict) => verdict.isOnlyConflicts);
     return sorted.slice(0, 1).map(({ outcome: _, isOnlyConflicts: __, ...lens }) => ({
       ...lens,

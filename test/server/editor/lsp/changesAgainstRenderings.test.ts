@@ -147,7 +147,7 @@ describe("an object whose rendering is equal", () => {
     });
     await type("k8s/other.yaml", "slow", "fast");
     expect(await viewWith("1 existing problem in invalid.yaml")).toContain(
-      "\nk8s (kubectl)\n  update shop/other (ConfigMap)\n1 old",
+      "\nk8s (kubectl)\n  update shop/other (ConfigMap)\n1 existing",
     );
     expect((await getTree())?.harmCount).toBe(0);
   });
