@@ -5,7 +5,6 @@ import { collectReachable } from "../../../../shared/util/collections.ts";
 import type { GitSource } from "../../../io/files/public.ts";
 import type { DeclaredRelease } from "../declaredRelease.ts";
 import { type LocatedValue, listItems } from "../locatedValues.ts";
-import type { RenderContext } from "../renderer.ts";
 
 export type KustomizationFields = ReadonlyMap<string, LocatedValue>;
 
@@ -35,7 +34,7 @@ export interface ReferencedFile {
   readonly documents: readonly LocatedValue[];
 }
 
-export interface KustomizeReadOptions extends Pick<RenderContext, "isBuiltByKubectl"> {
+export interface KustomizeReadOptions {
   /** The repository root. Nothing outside it is read. */
   readonly top: string;
   readonly gitSource?: GitSource | undefined;
@@ -44,6 +43,8 @@ export interface KustomizeReadOptions extends Pick<RenderContext, "isBuiltByKube
   /** Those of `open` that count even if the disk lacks them. */
   readonly restoredFiles?: readonly string[] | undefined;
   readonly overrides?: DeployerBuildOptions;
+  /** See `RenderContext`. */
+  readonly isBuiltByKubectl?: boolean;
   /** A kustomization may name files outside its own folder, as with `--load-restrictor=LoadRestrictionsNone`. */
   readonly loadsOutsideRoot?: boolean;
 }
