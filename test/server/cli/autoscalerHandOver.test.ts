@@ -57,7 +57,7 @@ async function checkUpgrade(major: number, objects: readonly object[], flags = "
 }
 
 test.each([
-  [3, "web", /^removes-field .*cut replicas from 4 to 1.*See .* in the manual/m],
+  [3, "web", /^removes-field .*cut replicas from 4 to 1.*upgrade with Helm 4 and --server-side=true/m],
   [4, "web", /^removes-field .*HorizontalPodAutoscaler load takes over.*kubectl patch .*managedFields/m],
   [4, "other", /^removes-field .*cut replicas from 4 to 1.*See .* in the manual/m],
 ])("Helm %i drops replicas beside an autoscaler of %s", async (major, target, expected) => {
