@@ -34,6 +34,7 @@ const exceptionsByReason: Readonly<Record<string, readonly string[]>> = {
     "server/cli/main.ts message.split",
     "server/cli/reports/writeReport.ts message.split",
     "server/repositoryPlan/migrate/scripts.ts formatObjectKey.replace",
+    "server/editor/lsp/lensRows.ts title.split",
     "server/editor/queries/hover.ts summary.split",
     "server/editor/views/changes/tree.ts fullHeadline.includes",
   ],
