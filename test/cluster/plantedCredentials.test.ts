@@ -232,6 +232,7 @@ describe.each(sampleInShortRun("planted deployments", deployers, deployers.lengt
       "fieldOwnership/compareField": [],
       "fieldOwnership/checkWorkspace": [{ uris: [uri] }],
       "fieldOwnership/unitTree": [tabs],
+      "fieldOwnership/unitCounts": [tabs],
       "fieldOwnership/unitProblems": [{ tabs: [], previewed: [] }],
       "fieldOwnership/changesTree": [{}],
       "fieldOwnership/preview": [{ uri }, ...targets],
