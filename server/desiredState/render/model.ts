@@ -468,6 +468,8 @@ export interface CertainFailure {
   readonly isGuard?: true;
   /** Set if Helm fails while it loads the chart, so that no values and no other operation can help. */
   readonly precedesValues?: true;
+  /** The JSON pointer at which a patch fails. */
+  readonly pointer?: string;
   /**
    * The kind that a `lookup` asks for, if the cluster does not serve that kind. `withClusterProblems` checks that
    * nothing installs the kind's CRD before Helm renders.

@@ -80,16 +80,17 @@ export function withoutCertainty({ failure: _, ...problem }: RenderProblem): Ren
  */
 export function withDoubt(problem: RenderProblem, doubt: string | undefined): RenderProblem {
   if (doubt === undefined || problem.failure === undefined) return problem;
-  return { ...withoutCertainty(problem), message: `${problem.message.replace(/\.$/, "")} (the cause may be ${doubt})` };
+  return { ...withoutCertainty(problem), message: `${problem.message} (the cause may be ${doubt})` };
 }
 
 /** Names what is unknown about a chart's objects, if that may be why kustomize has refused them. */
 export function findDoubtInChartOutput(
   { objects, leftOut = [] }: Rendering,
-  { message }: RenderProblem,
+  { failure }: RenderProblem,
 ): string | undefined {
+  const readPointers = ["/apiVersion", "/kind", "/metadata/name", "/metadata/namespace", failure?.pointer ?? []].flat();
   const isRead = (pointer: string): boolean =>
-    /^\/(?:apiVersion|kind|metadata\/name(?:space)?)$/.test(pointer) || message.includes(pointer);
+    readPointers.some((read) => `${read}/`.startsWith(`${pointer}/`) || pointer.startsWith(`${read}/`));
   const input = objects
     .flatMap(({ unknownInputs = [] }) => unknownInputs)
     .find(

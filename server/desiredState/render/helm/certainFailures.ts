@@ -80,8 +80,8 @@ export function judgeHelmFailure(
     };
   const doubt = findDoubt(error, readError(relaxedFailure), inputs, unknownInputs);
   if (doubt !== undefined) return withDoubt({ ...problem, failure: {} }, doubt);
-  const detail = explainHelmFailure(failure.stderr, inputs).quote ?? problem.message;
-  return { ...problem, ...explainHelmError(error, detail, inputs) };
+  const quotedError = explainHelmFailure(failure.stderr, inputs).quote ?? problem.message;
+  return { ...problem, ...explainHelmError(error, quotedError, inputs) };
 }
 
 /** Names what the real Helm gets in another form than ours, if that may be the cause of the error. */
@@ -134,15 +134,15 @@ function findDoubt(
 }
 
 /** Words a certain failure, and locates it at the value that causes it, if the error tells that. */
-function explainHelmError(error: string, detail: string, inputs: HelmInputs): Partial<RenderProblem> {
+function explainHelmError(error: string, quotedError: string, inputs: HelmInputs): Partial<RenderProblem> {
   if (error.includes("chart requires kubeVersion"))
     return {
-      failure: { detail, precedesValues: true },
+      failure: { detail: quotedError, precedesValues: true },
       nextStep: "Use a version of the chart that supports this cluster",
     };
   if (loadErrorPattern.test(error))
     return {
-      failure: { detail, precedesValues: true },
+      failure: { detail: quotedError, precedesValues: true },
       nextStep: error.includes("library charts")
         ? "Deploy a chart that depends on it, or remove type: library"
         : "Correct this and check again",
@@ -151,13 +151,13 @@ function explainHelmError(error: string, detail: string, inputs: HelmInputs): Pa
   if (unparsableLayer !== undefined) {
     const line = Number(/yaml: line (\d{1,9})/.exec(error)?.[1] ?? 1) - 1;
     const start = createLineIndex(unparsableLayer.text).offsetAt({ line, column: 0 });
-    return { range: { start, end: start }, failure: { detail, precedesValues: true } };
+    return { range: { start, end: start }, failure: { detail: quotedError, precedesValues: true } };
   }
   if (!error.includes("execution error at ("))
-    return { failure: { detail }, nextStep: "Correct the template, or the values that it reads" };
+    return { failure: { detail: quotedError }, nextStep: "Correct the template, or the values that it reads" };
   const value = findRejectedValue(error, inputs);
   const failingTemplates = new Set(findTemplatesInHelmError(error, inputs.chart).map((template) => template?.name));
-  const complaint = detail.replace(/^execution error at \([^)]*\): /, "").replace(/\.$/, "");
+  const complaint = quotedError.replace(/^execution error at \([^)]*\): /, "").replace(/\.$/, "");
   const isGuard =
     inputs.lookups?.edits.some(({ name }) => failingTemplates.has(name)) === true ||
     dependsOnAnsweredLookup(error, inputs);

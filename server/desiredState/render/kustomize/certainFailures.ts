@@ -56,8 +56,8 @@ export function explainKustomizeError(
 ): Partial<RenderProblem> | undefined {
   const documents = layers.flatMap(({ resources }) => listDocuments(resources));
   const patches = layers.flatMap(listPatches);
-  const explain = (detail: string, nextStep: string, cause: LocatedValue | undefined) => ({
-    failure: { detail },
+  const explain = (detail: string, nextStep: string, cause: LocatedValue | undefined, pointer?: string) => ({
+    failure: { detail, ...(pointer !== undefined && { pointer }) },
     nextStep,
     ...(cause && locateKey(cause)),
   });
@@ -126,6 +126,7 @@ export function explainKustomizeError(
         : `a patch changes ${pointer}, which its target does not have`,
       "Correct the path, or remove the operation",
       cause,
+      pointer,
     );
   }
   const [, generated, complaint] =
