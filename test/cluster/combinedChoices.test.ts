@@ -46,7 +46,9 @@ test("a flag is kept beside the replicas from which the chart derives other flag
   expect(code, stdout).toBe(0);
   expect(release.read("prod.yaml")).toBe("replicas: 3\nflags:\n  keep: 10d\n  verbosity: debug\n");
 
-  await release.upgrade(await release.followSteps(stdout));
+  // The third replica adds a flag that the live list lacks, so the list still conflicts.
+  expect(stdout).toContain("--force-conflicts");
+  await release.upgrade(`${await release.followSteps(stdout)} --force-conflicts`);
   const { spec } = JSON.parse(await release.shell("kubectl get deployment/app -o json"));
   expect(spec.replicas).toBe(3);
   expect(spec.template.spec.containers[1].args).toEqual([
