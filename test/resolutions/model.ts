@@ -115,6 +115,7 @@ export interface Consequence {
 export interface Resolution {
   readonly intent: Intent;
   readonly recommended: boolean;
+  readonly dropsEdit?: boolean;
   readonly steps: readonly Step[];
   readonly consequences: readonly Consequence[];
   readonly nextApply: "holds" | "contestedIfRewritten" | "contested";
