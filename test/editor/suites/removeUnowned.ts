@@ -34,7 +34,6 @@ import {
   showsVerdict,
   takeChoiceBack,
   toggleRemoval,
-  waitForReviewToClose,
 } from "./review.ts";
 import { eventually } from "./suite.ts";
 
@@ -187,7 +186,9 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await showsVerdict("will succeed");
       await pictures("turn-into-manifest");
       await press("Control+Enter");
-      await waitForReviewToClose();
+      await showsInReview("Left for you");
+      await showsInReview("Make 2 kept fields yours again: Deployment api");
+      await closeReview("Turn into a manifest");
       assert.doesNotMatch(readFromDisk("export.yaml"), /uid:/);
       await eventually("no error", () => assert.deepEqual(listErrors(document), []));
       await picture("export-as-manifest");

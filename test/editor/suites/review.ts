@@ -73,7 +73,7 @@ export async function closeReview(title = "Review"): Promise<void> {
   await waitForReviewToClose();
 }
 
-export async function waitForReviewToClose(): Promise<void> {
+async function waitForReviewToClose(): Promise<void> {
   await eventually("the review to close", () => !isReviewOpen());
 }
 

@@ -838,7 +838,8 @@ describe("a second hotfix of a field whose first one was kept by an apply that l
     ["an edit since", "a=2 b=1 c=1"],
     ["an edit that was committed with the first one, and never applied", "a=2 b=1 c=2"],
   ])("merges with %s", async (_, kept) => {
-    const { text } = await resolve(kept, "a=3 b=1 c=1", "a=2 b=1 c=2", "--choose conf=merge --write");
+    const { text, stdout } = await resolve(kept, "a=3 b=1 c=1", "a=2 b=1 c=2", "--choose conf=merge --write");
+    expect(stdout).toContain("takes their version where your last commits changed the same place");
     expect(text).toBe(settingsFile("debug", "a=3 b=1 c=2")["web.yaml"]);
   });
 
