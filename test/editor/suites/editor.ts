@@ -222,7 +222,7 @@ export async function openLiveObject(file: string, text: string): Promise<vscode
   const manifest = await open(file);
   putCaret(manifest, text);
   await eventually("the owners", async () =>
-    assert.match(await hoverNow(manifest, text), /Set by|\b(Apply|Update)(\)|,| ·)|by (an update|a server-side apply)/),
+    assert.match(await hoverNow(manifest, text), /Set by|\b(Apply|Update)(\)|,| ·)|by a server-side apply|\[Compare\]/),
   );
   await vscode.commands.executeCommand("fieldOwnership.openLiveObject");
   return await eventually("the live object", () => {
