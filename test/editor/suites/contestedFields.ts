@@ -152,7 +152,7 @@ export const contestedFieldSteps: Tests = {
     await vscode.workspace.fs.delete(workspaceFile("skipped"), { recursive: true });
   },
 
-  "a hotfix that is still shared after the apply gets no tick, but a new command": async () => {
+  "a hotfix that is still shared after the apply keeps its step": async () => {
     await writeFile("unfreed/web.yaml", deployment.replace("moved", "unfreed"));
     const apply = "kubectl apply --server-side -f unfreed";
     await runInShell(`${apply} && kubectl set image deployment/unfreed web=registry.example.com/web:0.9`);
@@ -160,13 +160,14 @@ export const contestedFieldSteps: Tests = {
     await shows(lens, takeTheirs);
     await openWholeReview();
     await chooseInReview("image", takeTheirs);
-    await acceptReviewAndCopy("copy the command");
+    const command = await acceptReviewAndCopy("copy the command");
     await runInShell(apply);
     await eventually("only the command", async () => assert.equal((await textsInWebView(".steps li")).length, 1));
     await showsInReview("Make 1 kept field yours again: Deployment unfreed");
     await picture("review-still-shared");
 
-    await copyAndRunRemedy(/^kubectl patch/);
+    // That apply has changed no value, so the copied patch still fits.
+    await runInShell(command);
     await showsVerdict("The cluster has what you chose");
     await closeReview();
     await vscode.workspace.fs.delete(workspaceFile("unfreed"), { recursive: true });
