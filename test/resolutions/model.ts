@@ -115,7 +115,6 @@ export interface Consequence {
 export interface Resolution {
   readonly intent: Intent;
   readonly recommended: boolean;
-  readonly dropsEdit?: boolean;
   readonly steps: readonly Step[];
   readonly consequences: readonly Consequence[];
   readonly nextApply: "holds" | "contestedIfRewritten" | "contested";

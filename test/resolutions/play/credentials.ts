@@ -35,13 +35,12 @@ function readField({ id }: Site, objects: readonly Manifest[], cell: Cell): unkn
 }
 
 /** Git merges a list as its lines. Where both sides appended, either order is right. */
-async function createMergeTest(site: Site, sides: readonly unknown[], theirsWins: boolean): Promise<Promised["isMet"]> {
+async function createMergeTest(site: Site, sides: readonly unknown[]): Promise<Promised["isMet"]> {
   const isList = Array.isArray(sides[0]);
   const toText = (value: unknown): string => (Array.isArray(value) ? `${value.join("\n")}\n` : String(value));
   const texts = Object.fromEntries(sides.map((value, index) => [`.git/side-${index}`, toText(value)]));
   writeFiles(site.folder, texts);
-  const flags = theirsWins && !isList ? ["--theirs"] : [];
-  const { code, stdout } = await run(site, "git", ["merge-file", "--stdout", ...flags, ...Object.keys(texts)]);
+  const { code, stdout } = await run(site, "git", ["merge-file", "--stdout", ...Object.keys(texts)]);
   if (code === 0 || !isList) return (value) => code === 0 && toText(value) === stdout;
   const [mine = [], base = [], theirs = []] = sides as readonly (readonly string[])[];
   const isKept = (item: string): boolean => !base.includes(item) || (mine.includes(item) && theirs.includes(item));
@@ -57,14 +56,12 @@ async function listPromises({ site, objects }: Present, choices: readonly Choice
     if (choice === undefined) continue;
     const versions = [createManifests(history, id, "edited"), createManifests(history, id, "deployed"), objects];
     const [mine, base, theirs] = versions.map((version) => readField(site, version, cell));
-    const { intent, dropsEdit, recommended } = choice.resolution;
-    // A commit from before their change may have been applied. A merge may assume so, if it reports the lost edit.
-    const theirsWins = history.editsCommitted === "before-writers" && dropsEdit === true && !recommended;
+    const { intent } = choice.resolution;
     const isSide = (value: unknown): boolean => isDeepStrictEqual(value, intent === "keep-mine" ? mine : theirs);
     promises.push({
       cell,
       choice,
-      isMet: intent === "merge" ? await createMergeTest(site, [mine, base, theirs], theirsWins) : isSide,
+      isMet: intent === "merge" ? await createMergeTest(site, [mine, base, theirs]) : isSide,
     });
   }
   return promises;
