@@ -37,14 +37,12 @@ test("a renamed claim is a loss of data in the editor and in the command line", 
   const programs = programsIn(repository.root, cluster, inject("deployers"));
   await programs.must("helm4", ["install", "archive", "lone", "--namespace", "only-release", "--create-namespace"]);
 
-  const { open, type, save, viewWith, getStatus, getLenses, getSquiggles } = await editRepository(repository, {
+  const { open, type, save, viewWith, getLenses, getSquiggles } = await editRepository(repository, {
     settings: { cluster: { connect: "auto", kubeconfig: cluster.kubeconfig } },
   });
   await open("lone/values.yaml");
-  await expect
-    .poll(async () => (await getStatus("lone/values.yaml"))?.text, { timeout: 60_000 })
-    .toContain("no change");
-  expect(await getLenses("lone/values.yaml")).toEqual([]);
+  const lens = "Upgrade of archive (only release): no change";
+  await expect.poll(() => getLenses("lone/values.yaml"), { timeout: 60_000 }).toEqual([expect.stringContaining(lens)]);
   await type("lone/values.yaml", "data", "store");
   await viewWith("lone-data");
   await expect

@@ -148,7 +148,7 @@ describe("a chart's only release", () => {
     await helm("install portal asked-shop -f asked-shop/values-prod.yaml -n asked-shop --create-namespace");
     const edited = await open("asked-shop/templates/app.yaml");
     await edited.expectLens("This chart runs as release portal in asked-shop, with values-prod.yaml");
-    await edited.expectStatus("no change");
+    await edited.expectLens("Upgrade of portal (only release): no change");
     expect(await edited.getSquiggles("asked-shop/templates/app.yaml")).toEqual([]);
     expect(await edited.accept()).toContain("values: asked-shop/values-prod.yaml");
     await expect.poll(() => edited.getLenses("asked-shop/templates/app.yaml"), patience).toEqual([]);

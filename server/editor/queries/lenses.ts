@@ -77,7 +77,9 @@ function addUnitSteps<Lens extends LocatedLens>(
       ? listObjectsOfFile(analysis, build.file).filter(({ summary }) => failingKeys.has(summary.key))
       : [];
   const steps = listConflictSteps(analysis, file, build, failingObjects);
-  return [{ ...lens, ...(steps.length > 0 && { steps }), ...markUnitLens(plan, steps) }];
+  // Only its lens says that a release was guessed, so that lens stays even if nothing changes.
+  const marks = { ...markUnitLens(plan, steps), ...(build?.release?.isOnlyInCluster && { isUnchanged: undefined }) };
+  return [{ ...lens, ...(steps.length > 0 && { steps }), ...marks }];
 }
 
 /**

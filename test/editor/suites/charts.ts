@@ -20,7 +20,7 @@ export const run: () => Promise<void> = suite({
     const connecting = vscode.commands.executeCommand("fieldOwnership.connect");
     await agreeToConnect("admin");
     await connecting;
-    await shows(statusItem, "no change");
+    await shows(lens, "Upgrade of news (only release): no change");
     await picture("only-release");
     await assert.rejects(async () => vscode.workspace.fs.stat(workspaceFile(".field-ownership.yaml")));
   },

@@ -110,7 +110,7 @@ export const run: () => Promise<void> = suite({
 
   "a pasted command is kept without its password": async () => {
     await open("wiki/values.yaml");
-    await shows(statusItem, "no change");
+    await shows(lens, "Upgrade of docs (only release): no change");
     await click(statusItem, "no change");
     await typeInMenu("More");
     await typeInMenu("Paste the deploy command");
