@@ -632,7 +632,8 @@ ${data}{{- end }}
     const { kubectl, run } = await installProject({ chart: single("  mode: passive\n"), isPacked: false });
     await kubectl(setMode("red", "{{.Release.Name}}"));
     const { stdout } = await run("resolve");
-    expect(stdout).toContain("Edit by hand: start at web/templates/settings.yaml:7");
+    expect(stdout).toContain("web/templates/settings.yaml:7");
+    expect(stdout).toMatch(/Not possible: take-theirs, .*Change the template yourself/);
     expect(stdout).not.toContain("[take-theirs]");
   });
 
