@@ -72,7 +72,8 @@ export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) 
     return undefined;
   if (hasUnpassedPatch(snapshot, field.path)) return isAvailable("take-theirs") ? "take-theirs" : undefined;
   const intents = listDecidedIntents(dispute);
-  const lastingIntents: readonly Intent[] = intents.length > 0 && needsTakeOver(dispute) ? ["take-over"] : intents;
+  const lastingIntents: readonly Intent[] =
+    intents[0] === "keep-mine" && needsTakeOver(dispute) ? ["take-over"] : intents;
   return lastingIntents.find((intent) => !vetoes.some((veto) => veto(dispute, intent)) && isAvailable(intent));
 }
 
