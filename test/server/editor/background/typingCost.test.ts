@@ -1,4 +1,7 @@
-/** What a keystroke costs, with the background plan that follows it. */
+/**
+ * What a keystroke costs, with the background plan that follows it. A session calls `getRawAnalysis` for each document
+ * that is out of date, and `analyzeDocument` only if the content store has no result for it.
+ */
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { editRepository } from "../../../support/changes.ts";
@@ -38,9 +41,9 @@ test.each([
     await workspace.getSquiggles(file);
     await workspace.viewWith("shop/web0");
   }
-  expect(await countCalls("analyzeDocument", () => type(101))).toBeGreaterThanOrEqual(names.length);
+  expect(await countCalls("getRawAnalysis", () => type(101))).toBeGreaterThanOrEqual(names.length);
   await type(102);
-  expect(await countCalls("analyzeDocument", () => type(103))).toBeLessThan(names.length / 2);
+  expect(await countCalls("getRawAnalysis", () => type(103))).toBeLessThan(names.length / 2);
 });
 
 test("a keystroke and the plan that follows it parse and analyze an object with a conflict once", async () => {
@@ -76,7 +79,7 @@ test("without a cluster, an old error does not make each pause plan the base aga
   expect(await countCalls("planFormerUnit", type)).toBeGreaterThan(0);
   await type();
   // The open file has no live object, and the plan has a simulated one, so each needs its own analysis.
-  expect(await countCalls("analyzeDocument", type)).toBe(2);
+  expect(await countCalls("getRawAnalysis", type)).toBe(2);
 });
 
 test("after a pause, the plan keeps its objects only if the cluster has not changed", async () => {
@@ -96,7 +99,7 @@ test("after a pause, the plan keeps its objects only if the cluster has not chan
     await workspace.viewWith(wanted);
   }
   await typeAfterPause(101, "shop/web0");
-  expect(await countCalls("analyzeDocument", () => typeAfterPause(102, "shop/web0"))).toBeLessThan(names.length / 2);
+  expect(await countCalls("getRawAnalysis", () => typeAfterPause(102, "shop/web0"))).toBeLessThan(names.length / 2);
   // The plan reads this object with its folder. It is in no open file, so nothing watches it.
   cluster.apply(manifest.replace("web:1", "web:2"));
   await typeAfterPause(103, "update shop/web (");
@@ -121,7 +124,7 @@ test.each([
     await workspace.getStatus("all.yaml");
     view = await workspace.viewWith(shown);
   }
-  expect(await countCalls("analyzeDocument", edit)).toBeLessThan(names.length / 2);
+  expect(await countCalls("getRawAnalysis", edit)).toBeLessThan(names.length / 2);
   const fresh = await editRepository(repository, cluster.wireOptions);
   await fresh.type("all.yaml", printAll("100"), printAll("101").replace(from, to));
   await fresh.getStatus("all.yaml");
