@@ -220,7 +220,7 @@ test("only findBase reads commits and records to learn what was applied", () => 
     sources.filter((file) => pattern.test(readFileSync(path.join(root, file), "utf8"))).sort();
   expect(sources.filter((file) => importsOf(file).includes(`${history}/appliedCommits.ts`))).toEqual([base]);
   expect(listMatching(/\.findVersion\(/)).toEqual([`${history}/appliedCommits.ts`, base]);
-  expect(listMatching(/\b(?:committed|earlier)\?\.\(/)).toEqual([base, ...historyCaches].sort());
+  expect(listMatching(/\b(?:committed\?\.|earlier\?\.(?:list|some))\(/)).toEqual([base, ...historyCaches].sort());
   expect(listMatching(/import \{[^}]*\b(?:readLastAppliedObject|parseLastApplied)\b/)).toEqual(
     ["shared/ownership/owners/toolRecord.ts", ...Object.values(annotationReadersByReason).flat()].sort(),
   );

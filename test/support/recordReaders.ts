@@ -4,6 +4,7 @@
 export const historyCaches: readonly string[] = [
   "server/checks/resolutions/dispute.ts",
   "server/applyPlan/analysis/fileFixes.ts",
+  "server/applyPlan/openFiles/contentStore.ts",
   "shared/ownership/prediction/history/memoizeByHistory.ts",
 ];
 
@@ -30,6 +31,7 @@ export const annotationReadersByReason: Readonly<Record<string, readonly string[
   "works before the deployer is known": [
     "server/checks/fixes/unowned/usersContent.ts",
     "server/applyPlan/analysis/literalTexts.ts",
+    "server/applyPlan/builds/clusterEvidence.ts",
     "shared/ownership/owners/appliers/applierEvidence.ts",
   ],
 };
