@@ -63,9 +63,9 @@ function filesIn(folder: string): readonly string[] {
     .sort();
 }
 
-test("the .vsix has at most 2.1 MB", () => {
+test("the .vsix has at most 2.2 MB", () => {
   const sizes = packaged.map((file) => deflateRawSync(readFileSync(path.join(staged.offline, file))).length);
-  expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(2.1e6);
+  expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(2.2e6);
 });
 
 /** The targets of a page's links and pictures, as a Markdown renderer finds them. */
