@@ -10,7 +10,7 @@ const minCredentialLength = 8;
 
 const afterScheme = /(?<=\bbearer\s{1,9}|\bauthorization["']?:\s{0,9}["']?basic\s{1,9})[^\s"']+/gi;
 /** The value may hold further names, so it is not taken. */
-const namedValue = /(?<![\w.-])([\w.-]{1,100})["']?\s{0,9}[:=]\s{0,9}["']?(?=([^\s"']{1,9999}))/g;
+const valueLabel = /(?<![\w.-])([\w.-]{1,100})["']?\s{0,9}[:=]\s{0,9}["']?(?=[^\s"'])/g;
 const namedCode = /(\bcode["']?\s*[:=]\s*["']?)([^\s"']+)/gi;
 /** After "code: ", a word or a status number is the reason of the failure. */
 const wordOrStatus = /^(?:[A-Z]?[a-z]{1,15}|\d{1,3})[.,:]?$/;
@@ -30,12 +30,15 @@ export function isCredentialName(name: string): boolean {
 
 /** A sentence such as "authentication: failed" names a login too, but what follows it is the reason. */
 function hideNamedValues(text: string): string {
-  const ranges = [...text.matchAll(namedValue)].flatMap(({ 0: label, 1: name = "", 2: value = "", index }) => {
+  const ranges: { readonly start: number; readonly end: number }[] = [];
+  for (const { 0: label, 1: name = "", index } of text.matchAll(valueLabel)) {
+    const start = index + label.length;
+    // A value that starts inside a hidden one ends with it, and reading it again would take quadratic time.
+    if (start < (ranges.at(-1)?.end ?? 0) || !isCredentialName(name)) continue;
+    const [value = ""] = /^[^\s"']+/.exec(text.slice(start)) ?? [];
     const isReason = judgeName("plain", name) === "login" && wordOrStatus.test(value);
-    return isCredentialName(name) && !isReason
-      ? { start: index + label.length, end: index + label.length + value.length }
-      : [];
-  });
+    if (!isReason) ranges.push({ start, end: start + value.length });
+  }
   return replaceRanges(text, [...ranges, ...findMatches(text, afterScheme)], () => hiddenCredential);
 }
 
