@@ -181,7 +181,8 @@ test.each(Object.entries(textsByHazard))("%s", async (hazard, otherTexts) => {
     [...listEditedTexts(fix?.files ?? []).values()].some((text) => text.includes(marker));
   const menu = await listMenu(session, uri, { start: 0, end: read(template).length });
   const entry = menu.find(({ id }) => id === (isTried("omit") ? "leave" : "take-theirs"));
-  expect(isProposal(entry), "the lens and the review").toBe(isAccepted("chosen"));
+  // The menu leaves a post-renderer out, since Remove keeps the live value too.
+  expect(isProposal(entry), "the lens and the review").toBe(isAccepted("chosen") && hazard !== "pinsValue");
   expect(isProposal(entry) && entry?.preferred, "one click").toBe(isAccepted("silent"));
   expect(isProposal(await session.getFixAll(uri, false)), "on save").toBe(false);
   if (isTried("omit"))

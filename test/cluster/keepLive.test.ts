@@ -239,14 +239,13 @@ test("scaling to zero leaves no owner, so it is mentioned, and kept if named", a
   expect(await kubectl("get deploy/web -o jsonpath={.spec.replicas}")).toBe("0");
 });
 
-test("an env item that no value of the chart takes is reported", async () => {
-  const { kubectl, fix } = await setUp("no-value", { ...chart(""), ...values }, byHelm("helm4"));
+test("an env item that no value of your own chart takes is kept by an edit of its template", async () => {
+  const { kubectl, fix, deploy } = await setUp("no-value", { ...chart(""), ...values }, byHelm("helm4"));
   await kubectl("set env deploy/web DEBUG=1");
-  const { code, stderr } = await fix(`${inChart.inputs} --keep-live`);
-  expect([code, stderr]).toEqual([
-    1,
-    expect.stringMatching(/cannot keep env\[DEBUG\] .* no chart value .*\nNo changes \(1 live value not kept/),
-  ]);
+  expect(await fix(`${inChart.inputs} --keep-live --write`)).toMatchObject({ code: 0 });
+  await kubectl("set env deploy/web DEBUG-");
+  await deploy();
+  expect(await kubectl("get deploy/web -o jsonpath={.spec.template.spec.containers[0].env[*].value}")).toBe("fast 1");
 });
 
 test("the editor adds an env item that was set by hand to the chart's values", async () => {
