@@ -113,8 +113,6 @@ export interface Resolution extends Preview {
   readonly dropsEdit: boolean;
   /** Whether it would discard such an edit, which cannot be ruled out without the last applied value. */
   readonly mayDropEdit: boolean;
-  /** Set for a merge that takes a committed change for a kept hotfix, although it may never have been applied. */
-  readonly replacesCommittedChange?: true;
   /** False if the file only differs from the live value, and no version shows that the user has edited the field. */
   readonly isEditKnown: boolean;
   /** Whether a patch overrides the chart's value from then on. */

@@ -9,7 +9,6 @@ import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { equalPaths, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { type Intent, intents, labelIntent } from "../../../../shared/intents.ts";
 import { rewordFinding, selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
-import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/threeWayDiff/outcome.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
@@ -344,8 +343,6 @@ function toResolution(
     isRecommended,
     dropsEdit,
     mayDropEdit: mayDropUnknownEdit(dispute, intent),
-    ...(intent === "merge" &&
-      "keptValue" in findFieldBase(dispute.snapshot, dispute.field.path) && { replacesCommittedChange: true }),
     isEditKnown: dispute.authorship.hasOwnEdit || !mayRestoreRemovedPart(dispute),
     pinsValue: hasHazard(choice.effects, "pinsValue"),
     chartCaveat: selectEffects(choice.effects, "overridesChart")[0]?.text,

@@ -63,8 +63,8 @@ export interface ProvenBase {
 
 export type FieldBase =
   | ProvenBase
-  /** `candidates` are the values that may be the base. `keptValue` is the one of `findKeptBase` among them. */
-  | { readonly kind: "unproven"; readonly candidates: readonly Value[]; readonly keptValue?: Value };
+  /** `candidates` are the values that may be the base. With `mayBeKept`, the first is that of `findKeptBase`. */
+  | { readonly kind: "unproven"; readonly candidates: readonly Value[]; readonly mayBeKept?: true };
 
 export function findFieldBase(snapshot: Snapshot, path: FieldPath): FieldBase {
   const { applied, beforeHotfix } = findBaseFacts(snapshot, path);
@@ -353,7 +353,7 @@ function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
     const { hasArrived, ...base } = kept;
     return hasArrived && evidence !== undefined
       ? { kind: "proven", ...base }
-      : { kind: "unproven", candidates: [base.value, ...candidates], keptValue: base.value };
+      : { kind: "unproven", candidates: [base.value, ...candidates], mayBeKept: true };
   }
   const [value = null] = candidates;
   const isAgreed =

@@ -61,7 +61,7 @@ export function mayHaveUnappliedEdit(snapshot: Snapshot, path: FieldPath): boole
 /** Whether the file differs from an earlier base only by what may be a hotfix that was kept and applied. */
 export function mayOnlyKeepHotfix(snapshot: Snapshot, path: FieldPath): boolean {
   const base = findFieldBase(snapshot, path);
-  return base.kind === "unproven" && base.keptValue !== undefined && !isEditedByUser(snapshot, path);
+  return base.kind === "unproven" && base.mayBeKept === true && !isEditedByUser(snapshot, path);
 }
 
 interface MergeBase {
@@ -72,11 +72,10 @@ interface MergeBase {
 /** The field's base as a merge may use it. Without its oldest candidate, a merge would restore what the user removed. */
 const findMergeBase = memoizeByHistory((snapshot, { path, live, sent = null }: FieldValueChange): MergeBase => {
   const fieldBase = findFieldBase(snapshot, path);
-  const base = fieldBase.kind === "proven" ? fieldBase.value : (fieldBase.keptValue ?? fieldBase.candidates.at(-1));
+  const base = fieldBase.kind === "proven" ? fieldBase.value : fieldBase.candidates.at(-1);
   if (base === undefined || [base, live, sent].some(isTooLargeToMerge)) return { base: null, proof: "none" };
   if (fieldBase.kind === "proven") return { base, proof: "applied" };
-  if (fieldBase.keptValue !== undefined) return { base, proof: "likely" };
-  // Any other version of a text would merge cleanly with some result.
+  // Any earlier version of a text would merge cleanly with some result, so only a proven one is used.
   if (typeof sent === "string") return { base: null, proof: "none" };
   // A candidate that equals the file is no evidence, since the user's edit may be older than it.
   const items = toItems(base);

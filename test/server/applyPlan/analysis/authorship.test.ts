@@ -834,14 +834,23 @@ describe("a second hotfix of a field whose first one was kept by an apply that l
     expect(stdout).toContain("They changed it, judging by commit");
   });
 
-  test.each([
+  const withOtherEdits = [
     ["an edit since", "a=2 b=1 c=1"],
     ["an edit that was committed with the first one, and never applied", "a=2 b=1 c=2"],
-  ])("merges with %s", async (_, kept) => {
-    const { text, stdout } = await resolve(kept, "a=3 b=1 c=1", "a=2 b=1 c=2", "--choose conf=merge --write");
-    expect(stdout).toContain("takes their version where your last commits changed the same place");
-    expect(text).toBe(settingsFile("debug", "a=3 b=1 c=2")["web.yaml"]);
+  ];
+
+  test.each(withOtherEdits)("of another line merges with %s", async (_, kept) => {
+    const { text } = await resolve(kept, "a=2 b=3 c=1", "a=2 b=1 c=2", "--choose conf=merge --write");
+    expect(text).toBe(settingsFile("debug", "a=2 b=3 c=2")["web.yaml"]);
   });
+
+  test.each(withOtherEdits)(
+    "of the same line, which may never have arrived, does not merge with %s",
+    async (_, kept) => {
+      const { text } = await resolve(kept, "a=3 b=1 c=1", "a=2 b=1 c=2", "--choose conf=merge --write");
+      expect(text).toBe(settingsFile("debug", "a=2 b=1 c=2")["web.yaml"]);
+    },
+  );
 
   test("leaves a committed edit of other lines the user's own", async () => {
     const { stdout } = await resolve("a=1 b=1 c=2", "a=3 b=1 c=1", "a=1 b=1 c=2");
