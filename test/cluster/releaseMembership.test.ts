@@ -104,6 +104,20 @@ describe.concurrent.each(["helm3", "helm4"] as const)("%s", (helm) => {
     },
   );
 
+  test("each report has one command that protects two deleted claims", async () => {
+    const project = await install(helm, configMap("settings") + claim + claim.replace("name: data", "name: logs"));
+    project.write("chart/templates/all.yaml", configMap("settings"));
+    const commands = new Set<string>();
+    for (const format of ["plan", "markdown", "github"]) {
+      const { stdout } = await project.printReport(`${check} -o ${format}`);
+      for (const command of stdout.match(/kubectl annotate [^`%\n]*/g) ?? [`none in ${format}`]) commands.add(command);
+    }
+    expect([...commands]).toEqual([expect.stringMatching(/\/data .*\/logs /)]);
+    await project.runCommand([...commands][0]);
+    await project.helm("upgrade shop chart");
+    expect([await exists(project, "pvc/data"), await exists(project, "pvc/logs")]).toEqual([true, true]);
+  });
+
   test("a hook that becomes an ordinary object is adopted by the command", async () => {
     const project = await install(helm, configMap("other") + configMap("settings", "helm.sh/hook: pre-install"));
     project.write("chart/templates/all.yaml", configMap("other") + configMap("settings"));

@@ -4,8 +4,9 @@
  */
 
 import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
+import { joinKeepCommands } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { groupBy } from "../../../shared/util/collections.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import {
   countActions,
@@ -21,10 +22,11 @@ import {
   getSubject,
   getVerdict,
   groupUnitsByVerdict,
+  listFindings,
   losesData,
   willUnitFail,
 } from "../../applyPlan/plan/public.ts";
-import type { Plan } from "../../applyPlan/types/public.ts";
+import type { Plan, PlanFinding } from "../../applyPlan/types/public.ts";
 import {
   brokenReference,
   invalidValues,
@@ -255,11 +257,28 @@ function toFindingItem(run: PlanRun, group: FindingGroup): CommentItem {
   return {
     topic: chooseTopic(group[0]),
     text,
-    help: composeAdviceWithCommand(finding),
+    help: composeAdviceWithCommand(withCommandForAll(plan, finding)),
     acceptance,
     count: group.length,
   };
 }
+
+/** Gives a deletion the command that protects all objects of its unit for which the advice is the same. */
+function withCommandForAll(plan: Plan, finding: PlanFinding): PlanFinding {
+  if (finding.code !== removesObject.code || finding.command === undefined) return finding;
+  const command = getKeepCommandsByAdvice(plan).get(finding.advice);
+  return command === undefined ? finding : { ...finding, command };
+}
+
+const getKeepCommandsByAdvice = memoize((plan: Plan) => {
+  const deletions = listFindings([plan]).filter(({ code }) => code === removesObject.code);
+  return new Map(
+    [...groupBy(deletions, ({ advice }) => advice)].map(([advice, alike]) => [
+      advice,
+      joinKeepCommands(alike.flatMap(({ command }) => command ?? [])),
+    ]),
+  );
+});
 
 function describeSubject({ plan, finding }: FindingOccurrence, firstPlan: Plan): string {
   const object = getSubject(finding);
