@@ -23,6 +23,7 @@ import {
 import { click, clickInWebView, hides, picture, press, shows, textsInWebView, textsOf } from "./page.ts";
 import { clickLens, lens, showsDecoration } from "./preview.ts";
 import {
+  acceptReview,
   acceptReviewAndCopy,
   chooseInReview,
   clickReviewLink,
@@ -242,6 +243,7 @@ export const contestedFieldSteps: Tests = {
     await eventually("the saved value", () => assert.equal(readFromDisk("levels/values.yaml"), "level: debug\n"));
     await eventually("no finding", () => assert.deepEqual(findings(template), []));
     await shows(statusItem, "1 step left");
+    await hides(statusItem, "not saved");
     await picture("kept-hotfix");
     await click(statusItem, "1 step left");
     await showsInReview("Make 1 kept field yours again: ConfigMap levels");
@@ -252,6 +254,31 @@ export const contestedFieldSteps: Tests = {
       "debug",
     );
     await runInShell("helm upgrade levels levels --set level=warn");
+  },
+
+  "Remove of a rotated password names the value that it deletes, and saves the values and the template": async () => {
+    await writeChart("rotated", {
+      ".field-ownership.yaml": "paths:\n- {path: '**', release: rotated, namespace: default, values: prod.yaml}\n",
+      "values.yaml": "db: {}\n",
+      "prod.yaml": "db:\n  password: Tr0ub4dor-prod-9x\n  conn: bluewhale42\n",
+      "templates/secret.yaml": `apiVersion: v1
+kind: Secret
+metadata:
+  name: rotated
+data:
+  password: {{ .Values.db.password | b64enc | quote }}
+  conn: {{ .Values.db.conn | b64enc | quote }}
+`,
+    });
+    await runInShell("helm install rotated rotated -f rotated/prod.yaml");
+    await runInShell(`kubectl patch secret/rotated -p '{"stringData":{"password":"rotated-1234"}}'`);
+    await chooseQuickFix(await open("rotated/prod.yaml"), "password:", remove, "rotated-password-menu");
+    await showsInReview("db.password");
+    await picture("rotated-password-review");
+    await acceptReview("Save");
+    assert.doesNotMatch(readFromDisk("rotated/prod.yaml"), /Tr0ub4dor/);
+    await runInShell("helm upgrade rotated rotated -f rotated/prod.yaml");
+    assert.equal(atob(await runInShell("kubectl get secret/rotated -o 'jsonpath={.data.password}'")), "rotated-1234");
   },
 
   "the review of a release that has no values is conclusive, since the release is read": async () => {
