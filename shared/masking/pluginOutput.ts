@@ -8,9 +8,9 @@ export const hiddenCredential = "[hidden]";
 /** A shorter value, such as "true", would also hide ordinary words. */
 const minCredentialLength = 8;
 
-const afterScheme = /(?<=\bbearer\s{1,9}|\bauthorization["']?:\s{0,9}["']?basic\s{1,9})[^\s"']+/gi;
+const afterScheme = /(?<=\bbearer\s{1,200}|\bauthorization["']?:\s{0,200}["']?basic\s{1,200})[^\s"']+/gi;
 /** The value may hold further names, so it is not taken. */
-const valueLabel = /(?<![\w.-])([\w.-]{1,100})["']?\s{0,9}[:=]\s{0,9}["']?(?=[^\s"'])/g;
+const valueLabel = /(?<![\w.-])([\w.-]{1,100})["']?\s{0,200}[:=]\s{0,200}["']?(?=[^\s"'])/g;
 const namedCode = /(\bcode["']?\s*[:=]\s*["']?)([^\s"']+)/gi;
 /** After "code: ", a word or a status number is the reason of the failure. */
 const wordOrStatus = /^(?:[A-Z]?[a-z]{1,15}|\d{1,3})[.,:]?$/;

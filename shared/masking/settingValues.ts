@@ -74,11 +74,13 @@ const hostPattern = /^(?:localhost|\d{1,3}(?:\.\d{1,3}){3}|[a-z\d-]{1,63}(?:\.[a
 const pathPattern =
   /^(?:\.{0,2}|[a-z.\d-]{1,200}\.(?:io|com|org|dev|sh))\/[\w./-]+$|^[\w./-]+\.(?:pem|crt|key|pub|jks|p12|json|ya?ml|conf|txt|properties)$/;
 
+/** A uid names a tenant before the endpoint of a sign-in protocol. Elsewhere it may be the credential of a webhook. */
+const tenantPattern = /^\/[\da-f]{8}-[\da-f-]{27}(?=\/(?:oauth2?|saml2?|v2\.0|discovery)\b)/;
+
 /** A URL, a host or a file, without a login or a query. The path of a webhook is its credential, so it must be readable. */
 function isAddress(text: string): boolean {
   const url = urlPattern.exec(text);
-  // A uid before the end of a path names a tenant.
-  if (url !== null) return isReadable(url[1]?.replace(/^\/[\da-f]{8}-[\da-f-]{27}(?=\/\w)/, "") ?? "");
+  if (url !== null) return isReadable(url[1]?.replace(tenantPattern, "") ?? "");
   return hostPattern.test(text) || (pathPattern.test(text) && isReadable(text));
 }
 

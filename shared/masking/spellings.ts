@@ -54,8 +54,8 @@ const spellings: readonly Spelling[] = [
   },
 ];
 
-/** How much of a text before and after an escape is searched again. Most of a large text is far from any. */
-const contextLength = 512;
+/** How much of a text before and after an escape is searched again. It has room for a long key or token. */
+const contextLength = 16 * 1024;
 
 /** Extends a search to each spelling, and to `depth` of them inside each other, as in JSON that a shell quotes. */
 export function withSpellings(search: SecretSearch, depth = 2): SecretSearch {

@@ -70,8 +70,8 @@ export function createStoredValueMask(
 function createRevealsSecretPredicate(storedValues: Value, shownTexts: readonly string[]): (text: string) => boolean {
   const publicTexts = new Set(shownTexts);
   const joinedPublicTexts = [...publicTexts].join("\n");
-  // Templates indent a value, so each of its lines is searched for.
-  const lines = listScalarTexts(storedValues).flatMap((text) => text.split("\n").map((line) => line.trim()));
+  // Templates encode a value as a whole, and indent it line by line.
+  const parts = listScalarTexts(storedValues).flatMap((text) => [text, ...text.split("\n").map((line) => line.trim())]);
   let searchedCharacters = 0;
   const verdicts = new Map<string, boolean>();
   const isPublic = (part: string): boolean =>
@@ -79,7 +79,7 @@ function createRevealsSecretPredicate(storedValues: Value, shownTexts: readonly 
       searchedCharacters += joinedPublicTexts.length;
       return searchedCharacters <= maxSearchedCharacters && joinedPublicTexts.includes(part);
     });
-  const candidates = lines.filter((line) => line.length >= minSecretLength && !publicTexts.has(line));
+  const candidates = [...new Set(parts)].filter((part) => part.length >= minSecretLength && !publicTexts.has(part));
   const searchPlain = createTextSearch(candidates.flatMap(withBase64), true);
   const withoutPublic =
     (search: SecretSearch): SecretSearch =>

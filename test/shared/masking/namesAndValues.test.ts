@@ -160,3 +160,9 @@ test("a file with a secret's name shows its keys and its switches", () => {
   const data = { "secrets.ini": "[db]\nrobot = swordfish\nssl = on\n", "users.htpasswd": "ann:a\nbob:b\n" };
   expect(hide(data)).toEqual({ "secrets.ini": "[db]\nrobot = *\nssl = on\n", "users.htpasswd": "*" });
 });
+
+test("a uid in an address is a tenant only before the endpoint of a sign-in protocol", () => {
+  const address = "https://id.example.com/3f2b8c1e-9a4d-4e7b-b1c2-5d6e7f8a9b0c";
+  const data = { TOKEN_URL: `${address}/oauth2/v2.0/token`, HEALTHCHECK_TOKEN: `${address}/start` };
+  expect(hide({ data })).toEqual({ data: { ...data, HEALTHCHECK_TOKEN: "*" } });
+});

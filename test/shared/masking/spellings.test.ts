@@ -70,3 +70,14 @@ test("a stored value that the last release showed in some spelling stays readabl
   const mask = createStoredValueMask(fromPlainJson({ a: "a&b-c" }), [last], "*");
   expect(mask(fromPlainJson({ a: '[2,"a\\u0026b-c"]' })).hiddenPointers).toEqual([]);
 });
+
+test.each(["hunter2xyz\n", "user=bob\npassword=hunter2xyz\n"])("the stored lines %j are hidden in base64", (secret) => {
+  const mask = createStoredValueMask(fromPlainJson({ a: secret }), [], "*");
+  expect(mask(fromPlainJson({ a: toBase64(secret) })).hiddenPointers).toEqual(["/a"]);
+});
+
+test("a long secret is found although its only escape is at the end", () => {
+  const secret = `${"Ab9x".repeat(1_000)}"z`;
+  const text = `patch (${toJson(secret)})`;
+  expect(replaceRanges(text, createQuoteSearch([secret])(text), () => "*")).toBe("patch (*)");
+});
