@@ -200,3 +200,16 @@ describe("a saved file", () => {
     expect(unit.objects[0].rows).toHaveLength(2);
   });
 });
+
+test("naming one added credential does not write the one beside it", async () => {
+  const variables = ["DB_PASSWORD", "API_TOKEN"].map(
+    (name, index) => `        - name: ${name} ${hand}\n          value: ${password}${index} ${hand}\n`,
+  );
+  const { run, read } = setUpPod("", `        env:\n${variables.join("")}`);
+  await run("resolve --choose env[DB_PASSWORD]=take-theirs --write");
+  expect(read()).not.toContain(`${password}1`);
+  const { stdout, stderr } = await run(
+    "resolve --choose env[DB_PASSWORD]=take-theirs --choose env[API_TOKEN]=take-theirs --write",
+  );
+  expect(read(), stdout + stderr).toMatch(new RegExp(`${password}0[^]*${password}1`));
+});

@@ -204,11 +204,15 @@ export function followRefusal<Resolved extends ResolvedDispute>(
   return { ...resolved, choice: undefined, finding: { ...finding, dispute } };
 }
 
-/** Of a finding with several fields, the user must have named one that has the hidden value. */
-function isConsented({ hiddenPaths }: Proposal, finding: UnitDispute["finding"], { isNamed }: DisputeRequest): boolean {
+/** If a choice writes several fields, the user must have named each that has a hidden value. */
+function isConsented(proposal: Proposal, finding: UnitDispute["finding"], { isNamed }: DisputeRequest): boolean {
+  const { hiddenPaths, coupled = [], displaced } = proposal;
   if (hiddenPaths === undefined || isNamed === undefined) return true;
-  const fields = finding.fields?.filter((field) => hiddenPaths.some((path) => pathsOverlap(path, field))) ?? [];
-  return isNamed(fields.length > 0 ? { ...finding, fields } : finding);
+  // A value that displaces another is its other form, and goes by its name.
+  const fields = [...(finding.fields ?? [finding.path]), ...(displaced ? [] : coupled)].filter((field) =>
+    hiddenPaths.some((path) => pathsOverlap(path, field)),
+  );
+  return fields.length === 0 ? isNamed(finding) : fields.every((field) => isNamed({ ...finding, fields: [field] }));
 }
 
 /** A choice that the other manager's next write undoes again is not recommended either. */
