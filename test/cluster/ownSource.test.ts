@@ -54,6 +54,30 @@ ${resources}`;
     );
   });
 
+  const sources = `          envFrom:
+            - configMapRef:
+                name: {{ .Values.team }}
+              prefix: {{ .Release.Name }}_
+            - configMapRef:
+                name: common
+              {{- if .Values.prefix }}
+              prefix: {{ .Values.prefix }}
+              {{- end }}`;
+
+  test.each([
+    ["a changed item that has actions", patchContainer("replace", "/envFrom/0/prefix", "OTHER_")],
+    [
+      "a removed item with conditional lines",
+      'patch deploy/web --type=json -p [{"op":"remove","path":"/spec/template/spec/containers/0/envFrom/1"}]',
+    ],
+  ])("keeps its lines for %s", async (_, edit) => {
+    const chart = createChart("prefix: ''\n", { container: sources });
+    const { kubectl, run, read } = await installProject({ chart, isPacked: false });
+    await kubectl(edit);
+    expect(await run(takeTheirs)).toMatchObject({ code: 1 });
+    expect(read("web/templates/web.yaml")).toBe(chart["templates/web.yaml"]);
+  });
+
   test("reads a literal of a loop from the entry, and lets 0 through", async () => {
     const template = `{{- range .Values.queues }}
 ---

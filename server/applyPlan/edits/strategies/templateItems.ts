@@ -45,10 +45,21 @@ export function guessTemplateItems({
     const offset = first < before.start ? end : start;
     const newText = lines.map((line) => text.slice(start, dash) + line + detectNewline(text)).join("");
     edits.push({ range: { start: offset, end: offset }, newText });
-    for (const removed of dashes.slice(0, before.lines.length))
-      edits.push({ range: locateEntryLines(text, removed ?? dash), newText: "" });
+    for (const removed of dashes.slice(0, before.lines.length)) {
+      const range = locateEntryLines(text, removed ?? dash);
+      // An item that is printed from the live object would no longer follow its values.
+      const losesAction = added.length > 0 && text.slice(range.start, range.end).includes("{{");
+      if (losesAction || continuesItem(text.slice(range.end), dash - start)) return [];
+      edits.push({ range, newText: "" });
+    }
   }
   return changes.some(({ before }) => before.lines.length > 0)
     ? [toGuess({ file, text: applyEdits(text, edits) })]
     : [];
+}
+
+/** Whether lines behind a condition still belong to the item above them. Without it, they would join its neighbour. */
+function continuesItem(followingText: string, dashColumn: number): boolean {
+  const isContent = (line: string): boolean => !/^(?:#|\{\{-? ?(?:if|with|range|else|end)\b|$)/.test(line.trim());
+  return (followingText.split("\n").find(isContent)?.search(/\S/) ?? 0) > dashColumn;
 }

@@ -1,6 +1,7 @@
 /** Reads a configuration file as the structure that a chart may have printed it from. */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { isCollection, isList, listAt } from "../../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
@@ -14,13 +15,26 @@ export const structureReaders: readonly ((text: string) => Value | undefined)[] 
   (text) => readSections(text, splitTomlKey, (value) => parseDocumentsIfValid("", value)[0]?.value ?? value),
 ];
 
-/** Whether two texts differ at most in their layout: the order of their keys, their spacing and their comments. */
+/**
+ * Whether two texts differ at most in their layout: the order of their keys, their spacing, quotes and comments. An
+ * action is never layout, since a template that took it in a comment would run it unseen.
+ */
 export function haveSameStructure(text: Value | undefined, other: Value | undefined): boolean {
-  if (typeof text !== "string" || typeof other !== "string") return false;
+  if (typeof text !== "string" || typeof other !== "string" || listWords(text) !== listWords(other)) return false;
   return [readYaml, readIni].some((read) => {
     const structure = read(text);
-    return structure !== undefined && equalValues(structure, read(other) ?? null);
+    if (structure === undefined || !equalValues(structure, read(other) ?? null)) return false;
+    return [text, other].every((one) => countActions(one) === countActions(printJson(structure)));
   });
+}
+
+/** The program that reads the text may tell `1.10` from `1.1`, or `no` from `false`, where our parser does not. */
+function listWords(text: string): string {
+  return (text.replace(/(?<!\S)[#;].*/g, "").match(/[\w.!+]+/g) ?? []).sort().join();
+}
+
+function countActions(text: string): number {
+  return text.split("{{").length - 1;
 }
 
 /** Like Go's, the parser stops after a first line such as `[server]`, so the rest of the text must be comments. */

@@ -13,6 +13,11 @@ test.each([
   ["a key in another section", "[a]\nx = 1\n[b]\n", "[a]\n[b]\nx = 1\n", false],
   ["a repeated key, whose order counts", "a = 1\na = 2\n", "a = 2\na = 1\n", false],
   ["directives, whose order counts", "deny all;\nallow 10.0.0.1;\n", "allow 10.0.0.1;\ndeny all;\n", false],
+  ["a version that loses its zero", "version: 1.10\n", "version: 1.1\n", false],
+  ["a country that becomes a switch", "country: NO\n", "country: false\n", false],
+  ["a value that loses its tag", "password: !secret db\n", "password: db\n", false],
+  ["a comment whose action was run", "a: 1 # use hunter2\n", "a: 1 # use {{ .Values.password }}\n", false],
+  ["an action that stays in its value", "b: 1\na: '{{ $labels.pod }}'\n", 'a: "{{ $labels.pod }}"\nb: 1\n', true],
   ["a second document", "a: 1\n---\nb: 2\n", "a: 1\n---\nb: 3\n", false],
 ])("the structure of %s", (_, text, other, isSame) => {
   expect(haveSameStructure(text, other)).toBe(isSame);
