@@ -75,7 +75,7 @@ export interface Removals {
   /** Why the list of removals may be incomplete. */
   readonly gaps: readonly NotCheckedReason[];
   /** The unit's own release, if that is uninstalled and was not read. The objects that were found may not be all. */
-  readonly unreadRelease?: Pick<RemovedObject, "file" | "range"> & { readonly name: string };
+  readonly unreadRelease?: Pick<RemovedObject, "file" | "range"> & Pick<ObjectKey, "name" | "namespace">;
 }
 
 /**
@@ -179,7 +179,10 @@ export function createPruneAnalyzer(
     // Without any object of the release, it is taken to be gone, or its entry would fail every later run.
     const isUnread = config.upgradeFlags?.uninstalls && !inventory.ignoresTracking && rows.length > 0;
     if (!isUnread || !mayHoldClaims(scope) || release === undefined || summary === undefined) return merged;
-    return { ...merged, unreadRelease: { ...summary.defaultLocation, name: release.name } };
+    return {
+      ...merged,
+      unreadRelease: { ...summary.defaultLocation, name: release.name, namespace: release.namespace },
+    };
   }
 
   function getInventoryComparison(

@@ -1,6 +1,6 @@
 import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
-import { createPossibleLoss } from "../../../shared/ownership/model/deletion.ts";
+import { createPossibleLoss, toReleaseKey } from "../../../shared/ownership/model/deletion.ts";
 import { decodeLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { compareByDataLoss, deletionLosesData } from "../../checks/rules/public.ts";
@@ -58,7 +58,7 @@ export function planDeletions(
 function reportUnreadRelease({ unreadRelease }: Removals, { levels, ignores }: OpenFile): readonly UnitFinding[] {
   if (unreadRelease === undefined) return [];
   const { name, file, range = { start: 0, end: 0 } } = unreadRelease;
-  const row = createPossibleLoss(claim, {
+  const row = createPossibleLoss(toReleaseKey(unreadRelease), {
     subject: `the data of release ${name}`,
     cause: "it is uninstalled, and could not be read",
     advice: `To see all that goes, run helm get manifest ${name}`,

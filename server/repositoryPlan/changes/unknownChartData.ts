@@ -89,8 +89,8 @@ export function createUnknownChartReporter(
     const [before, after] = await Promise.all([readUnitContent(base, former), readUnitContent(head, unit)]);
     const findings = after.release?.upgradeFlags?.uninstalls
       ? (isSimulated ? before.releases : []).flatMap(
-          ({ name, problem }) =>
-            (problem && reportLossOfClaims(head, unit, { name, problem }, "it is uninstalled")) ?? [],
+          (release) =>
+            (release.problem && reportLossOfClaims(head, unit, release, release.problem, "it is uninstalled")) ?? [],
         )
       : await findDroppedStorage(sides, run, before, after);
     return findings.length === 0 ? run : { ...run, findings: [...run.findings, ...findings] };

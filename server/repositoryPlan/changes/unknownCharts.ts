@@ -4,13 +4,17 @@
  */
 
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import {
   listStorageValues,
   listSwitchedOffStorage,
   type StorageValue,
 } from "../../../shared/ownership/consequences/data/chartStorage.ts";
-import { createPossibleLoss, type DeletionRow, toOutline } from "../../../shared/ownership/model/deletion.ts";
+import {
+  createPossibleLoss,
+  type DeletionRow,
+  toOutline,
+  toReleaseKey,
+} from "../../../shared/ownership/model/deletion.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { capitalize, formatList, lowerFirst } from "../../../shared/util/text.ts";
 import { createDeletionFinding } from "../../applyPlan/analysis/public.ts";
@@ -135,7 +139,7 @@ export async function findDroppedStorage(
     const cause = successor
       ? `its values switch off the storage in ${formatPaths(lost)}`
       : `${describeDeparture(former, before, releases)}. ${capitalize(describeStorage({ ...former, storage: lost }))}`;
-    const finding = reportLossOfClaims(head, unit, { name: former.name, problem }, cause);
+    const finding = reportLossOfClaims(head, unit, former, problem, cause);
     if (finding !== undefined) findings.push({ ...finding, ...(successor && { causeKeys: lost[0]?.keys }) });
   }
   return findings;
@@ -144,10 +148,11 @@ export async function findDroppedStorage(
 export function reportLossOfClaims(
   head: UnitTree,
   { declaredAt: { file, range } }: ApplyUnit,
-  { name, problem }: Pick<UnknownRelease, "name" | "problem">,
+  release: Pick<ReleaseWithValues, "name" | "namespace">,
+  problem: RenderProblem,
   cause: string,
 ): UnitFinding | undefined {
-  const row = toLossOfClaims(readObjectKey(unknownClaim), name, cause, problem);
+  const row = toLossOfClaims(toReleaseKey(release), release.name, cause, problem);
   const settings = { ...head.getRuleConfig(file), text: head.inputTexts.get(file) };
   const finding = createDeletionFinding(row, { range, path: [] }, settings);
   return finding && { ...finding, file, related: [] };

@@ -72,6 +72,11 @@ export function createPossibleLoss(key: ObjectKey, words: Record<"subject" | "ca
   };
 }
 
+/** Names a Helm release whose objects are unknown, so that its loss is accepted apart from that of any other. */
+export function toReleaseKey({ name, namespace }: { name: string; namespace?: string | undefined }): ObjectKey {
+  return { apiVersion: "helm.sh/v3", kind: "Release", namespace, name };
+}
+
 export function mayBeDeleted({ outcome }: DeletionRow): boolean {
   return outcome.kind === "deleted" || outcome.kind === "unknown";
 }

@@ -140,7 +140,7 @@ describe("helmfile's installed: false", () => {
     ["loses a claim that was annotated only in the cluster", [settings, kept], listing(settings, claim), lost],
     ["loses nothing if the release has no data", [settings, claim], listing(settings), [0, []]],
     ["loses nothing once the release is gone", [settings, claim], absent, [0, []]],
-    ["may lose data if the release cannot be read", [settings], denied, [1, ["wiki"]]],
+    ["may lose data if the release cannot be read", [settings], denied, [1, ["Release shop/wiki"]]],
     ["passes without the release once its objects are gone", [], denied, [0, []]],
   ])("%s", async (_, objects, stored, expected) => {
     expect(await check("check --helmfile helmfile.yaml", { "helmfile.yaml": helmfile }, objects, stored)).toEqual(
@@ -152,5 +152,20 @@ describe("helmfile's installed: false", () => {
     const { root: cwd } = createHistory({ "helmfile.yaml": release }, { "helmfile.yaml": helmfile });
     const { code, stdout } = await cli("check --helmfile helmfile.yaml --base HEAD", { cwd });
     expect([code, stdout]).toEqual([1, expect.stringContaining("may delete the PVCs of release wiki")]);
+  });
+
+  test("an entry accepts the loss of one unread release, and not of its namesake", async () => {
+    const withStaging = (text: string) => text + text.replace("releases:\n", "").replace("shop", "staging");
+    const entry = "{code: removes-object, object: Release staging/wiki, reason: meant}";
+    const { root: cwd } = createHistory(
+      { "helmfile.yaml": withStaging(release) },
+      {
+        "helmfile.yaml": withStaging(`${release}  installed: false\n`),
+        ".field-ownership.yaml": `paths: [{path: "**", ignores: [${entry}]}]\n`,
+      },
+    );
+    const { code, stdout } = await cli("check --helmfile helmfile.yaml --base HEAD -o json", { cwd });
+    const { acceptedLosses }: JsonReport = JSON.parse(stdout);
+    expect([code, acceptedLosses]).toMatchObject([1, [{ object: { kind: "Release", namespace: "staging" } }]]);
   });
 });
