@@ -164,6 +164,21 @@ describe("against a cluster", () => {
     expect([await losesData(commit), await losesData({ ...commit, files })]).toEqual([!isLost, isLost]);
   });
 
+  test("two objects that become hooks are accepted one by one", async () => {
+    const databases = ["first", "second"].map((name) => ({ ...database, metadata: { ...database.metadata, name } }));
+    const annotations = { "argocd.argoproj.io/hook": "PreSync" };
+    const hooks = databases.map((object) => ({ ...object, metadata: { ...object.metadata, annotations } }));
+    const entry = "{code: removes-object, object: Cluster shop/first, reason: meant}";
+    const files = { ".field-ownership.yaml": `paths: [{path: "**", ignores: [${entry}]}]\n` };
+    const { code, stdout } = await gate({
+      before: [config("settings"), ...databases],
+      after: [config("settings"), ...hooks],
+      files,
+    });
+    expect([code, stdout]).toEqual([1, expect.stringContaining("Data loss: Cluster shop/second.")]);
+    expect(stdout).toContain("Accepted loss: Cluster shop/first");
+  });
+
   test("a retained volume is named, and passes", async () => {
     expect(await gate(createCommit("Retain"))).toMatchObject({
       code: 0,

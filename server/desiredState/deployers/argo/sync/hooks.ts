@@ -96,6 +96,7 @@ export function predictArgoHook(
     finding: {
       rule: existingHook,
       verdict: "losesData",
+      lostObjects: [object],
       detail: `delete ${formatObjectKey(object)}${lostData}: it is a hook, which Argo CD deletes at each sync`,
       advice: "Back it up, then remove its hook annotation and order it with a sync wave",
     },
