@@ -8,6 +8,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { createProjectConfigs } from "../../../server/io/files/projectConfig.ts";
+import { findAcceptingIgnore } from "../../../shared/ownership/consequences/data/acceptedLoss.ts";
 import { cli } from "../../support/cli.ts";
 import { fluxKustomization, toYaml } from "../../support/environments.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -82,6 +83,14 @@ test.each([
 ])("an entry with %s accepts nothing", async (_, keys) => {
   const { code, stdout } = await check(createHistory(base, { ...dropsScratch, ...ignoring(keys) }));
   expect([code, stdout.split("\n").at(-2)]).toEqual([1, "Data loss: PVC shop/scratch."]);
+});
+
+test("an entry for the first of a finding's fields does not accept the others", () => {
+  const object = { name: "PVC shop/scratch", file: configFile, line: 2 };
+  const entries = [{ code: "immutable-field", field: ".spec.accessModes", object, reason: "meant" }];
+  const accept = (fieldCount: number) =>
+    findAcceptingIgnore(entries, { code: "immutable-field", fields: Array(fieldCount) }, ".spec.accessModes");
+  expect([accept(1), accept(2)]).toEqual([{ kind: "ignores", file: configFile, line: 2 }, undefined]);
 });
 
 test("the headline and the last line name each lost claim", async () => {

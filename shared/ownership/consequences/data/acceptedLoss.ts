@@ -35,11 +35,15 @@ export function namesObject({ object: named }: RuleSuppression, object: ObjectNa
 /** Finds the entry that accepts a finding's loss, among those that name the lost object. */
 export function findAcceptingIgnore(
   namingIgnores: readonly RuleSuppression[],
-  finding: Pick<Finding, "code" | "lostObjects">,
+  finding: Pick<Finding, "code" | "lostObjects" | "fields">,
   pathText: string,
 ): LossAcceptor | undefined {
   const codes = [finding.code, getAcceptingCode(finding)];
-  const named = namingIgnores.find(({ code, field = pathText }) => codes.includes(code) && field === pathText)?.object;
+  // The path of a finding about several fields is that of its first, whose entry must not accept the others.
+  const isOneField = (finding.fields?.length ?? 1) === 1;
+  const named = namingIgnores.find(
+    ({ code, field }) => codes.includes(code) && (field === undefined || (isOneField && field === pathText)),
+  )?.object;
   return named && { kind: "ignores", file: named.file, line: named.line };
 }
 
