@@ -4,7 +4,12 @@ import path from "node:path";
 import { expect, inject, test } from "vitest";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { folderWith } from "../support/folder.ts";
-import { createSourceEnvironment, startChartRepository, startOciRegistry } from "../support/remoteSources.ts";
+import {
+  createSourceEnvironment,
+  startChartRepository,
+  startHttpServer,
+  startOciRegistry,
+} from "../support/remoteSources.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -151,6 +156,24 @@ test.each(["helm3", "helm4"] as const)(
       expect(accepted).toMatchObject({ ...losesData, codes: ["removes-object"] });
       expect(refused.said + accepted.said).not.toContain("planted");
     }
+  },
+);
+
+test.each(["helm3", "helm4"] as const)(
+  "%s's login does not go to another server that the index names",
+  async (name) => {
+    const logins: (string | undefined)[] = [];
+    const [{ check }, repository, other] = await Promise.all([
+      setUp(name),
+      startChartRepository("robot:planted-login"),
+      startHttpServer(({ headers }, response) => {
+        logins.push(headers.authorization);
+        response.writeHead(404).end();
+      }),
+    ]);
+    repository.publish("shop", "1.0.0", createChart(false), `${other.url}/shop-1.0.0.tgz`);
+    await check(`-- helm install shop shop --repo ${repository.url} --username robot --password planted-login`);
+    expect([...new Set(logins)]).toEqual([undefined]);
   },
 );
 

@@ -120,12 +120,27 @@ async function pullFromRepository(
   // An archive needs no index. Helm would search those of all added repositories for it, which the private cache lacks.
   if (address.chart.endsWith(".tgz"))
     return runHelm([...pullArgs, "--repository-config=none.yaml", "--", `${url}/${address.chart}`], context);
-  // `helm repo update` takes no login.
   if (address.localIndex === undefined && context.pullFlags?.length)
-    return runHelm([...pullArgs, "--repository-config=none.yaml", `--repo=${url}`, "--", address.chart], context);
+    return pullWithLogin(url, address.chart, pullArgs, context);
   const { name, configArgs, index } = await openRepository(address, repositories, context);
   await writeFiles(new Map([[getIndexFile(name), index]]), context.scratch);
   return runHelm([...pullArgs, ...configArgs, "--", `${name}/${address.chart}`], context);
+}
+
+/**
+ * `helm repo update` takes no login, and `helm pull --repo` would send it to any host that the index names. A named
+ * repository keeps its login to its own host, as `helm upgrade --repo` does.
+ */
+async function pullWithLogin(
+  url: string,
+  chart: string,
+  pullArgs: readonly string[],
+  context: HelmRunContext,
+): Promise<ProgramResult> {
+  const config = "--repository-config=login.yaml";
+  const flags = context.pullFlags?.filter((flag) => !flag.startsWith("--plain-http")) ?? [];
+  const added = await runHelm(["repo", "add", config, ...flags, "--", "repository", url], context);
+  return added.exitCode === 0 ? runHelm([...pullArgs, config, "--", `repository/${chart}`], context) : added;
 }
 
 /** Whether the repository's current index still lists the archive with this digest. */
