@@ -155,7 +155,7 @@ export interface Shown {
 let opened = 0;
 
 /** Opens a manifest, or changes it where it is open, and waits for an answer about its live object. */
-export async function show(editor: LspClient, text: string, open?: Shown): Promise<Shown> {
+export async function show(editor: LspClient, text: string, open?: Pick<Shown, "uri">): Promise<Shown> {
   opened += 1;
   const uri = open?.uri ?? `file:///shop/manifest-${opened}.yaml`;
   await (open === undefined ? editor.open(uri, text) : editor.change(uri, text));

@@ -3,6 +3,8 @@
  *
  * @module-tag nightly
  */
+import path from "node:path";
+import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CodeAction } from "vscode-languageserver";
 import type { Intent } from "../../shared/intents.ts";
@@ -53,7 +55,10 @@ async function listFixes(method: "client-side" | "server-side", manifest: string
   await project.kubectl(`create namespace ${project.namespace}`);
   await project.kubectl(`apply -f web.yaml --server-side=${method === "server-side"}`);
   await project.kubectl(change);
-  const { uri } = await show(editor, text);
+  // A step's patch file is written beside the document.
+  const uri = pathToFileURL(path.join(project.root, "web.yaml")).href;
+  await editor.open(uri, text);
+  await show(editor, text, { uri });
   return { project, uri, text, ...(await listFixesAt(uri, text, place)) };
 }
 
