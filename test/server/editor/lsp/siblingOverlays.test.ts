@@ -56,7 +56,7 @@ test("a hotfix has one squiggle and one set of choices, although another object 
   const edited = await deploy({ dev: "dev.example", local: "local.example", prod: "prod.example" });
   await edited.open(shared);
   await edited.lensesWith("Take theirs");
-  expect((await edited.statusWith("overlays/prod"))?.text).toBe("overlays/prod: 1 field would change · test");
+  expect((await edited.statusWith("· test"))?.text).toBe("overlays/prod: 1 field would change · test");
   expect(await edited.getSquiggles(shared)).toEqual([expect.stringContaining("undo kubectl edit: level debug → info")]);
   expect((await edited.listChoices()).toSorted()).toEqual(["keep-mine", "leave", "take-theirs"]);
 });
@@ -74,7 +74,8 @@ test("a hotfix that sets another overlay's value does not make that overlay the 
   edited.cluster.write("site", "kubectl-edit", ({ data }) => Object.assign(data, { url: "local.example" }));
   await edited.open(shared);
   await edited.lensesWith("Take theirs");
-  expect((await edited.statusWith("overlays/"))?.text).toBe("overlays/prod: 2 fields would change · test");
+  // The status names both overlays, and no cluster, until they have been compared.
+  expect((await edited.statusWith("· test"))?.text).toBe("overlays/prod: 2 fields would change · test");
 });
 
 test("if the cluster does not tell, a finding is shown once, and one click brings its choices", async () => {
