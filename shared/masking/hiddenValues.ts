@@ -24,7 +24,7 @@ import type { Range } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { type KnownSettings, noSettingTexts } from "./chartValues.ts";
 import { replaceFormerSecrets } from "./formerSecrets.ts";
-import { judgePath, mapTexts, maskLikelySecrets } from "./likelySecrets.ts";
+import { isInArguments, judgePath, mapTexts, maskLikelySecrets } from "./likelySecrets.ts";
 import { hasSecretKind } from "./maskSecret.ts";
 import { joinRanges } from "./ranges.ts";
 import { createTextSearch, createTokenSearch, type SecretSearch } from "./secretSearch.ts";
@@ -38,6 +38,8 @@ export type Secrets = readonly {
   readonly text: string;
   /** Whether only its name or its form suggests that it is one. */
   readonly isSuspected: boolean;
+  /** The text that ends with it, such as `-pWORD`. In `args`, only the program beside the list may give it away. */
+  readonly argument?: string;
 }[];
 
 /** The secrets of some manifests, and those of their versions in the cluster. Not for output. */
@@ -74,6 +76,8 @@ interface HiderOptions extends MaskingOptions {
 export interface ValueHider {
   /** Finds the secrets that are hidden wherever they occur. */
   readonly search: SecretSearch;
+  /** Finds the password in an item of `args`, which a part of an object shows without its program. */
+  findInArgument(text: string): readonly LikelySecret[];
   /** Tells which of a chart's values the text of a file may show. */
   readonly settings: KnownSettings;
   /** Replaces what is hidden with tokens. `alsoHidden` finds further texts. Returns the same instance if nothing is. */
@@ -108,17 +112,19 @@ export function collectSecrets(value: Value | undefined, path: FieldPath = []): 
     );
     return tokens.map((text) => ({ text, isSuspected: false }));
   }
-  const words = new Set<string>();
+  const secrets = new Map<string, Secrets[number]>();
   mapTexts(value, judgePath(path), (text, likely) => {
-    for (const { word } of likely) words.add(word);
+    for (const { word, isArgument } of likely)
+      if (isArgument) secrets.set(`${word} in ${text}`, { text: word, isSuspected: true, argument: text });
+      else secrets.set(word, { text: word, isSuspected: true });
     return text;
   });
-  return [...words].map((text) => ({ text, isSuspected: true }));
+  return [...secrets.values()];
 }
 
 /** What Helm's last release has may come from its stored values, which no flag shows. */
 export function markAsStored(secrets: Secrets): Secrets {
-  return secrets.map(({ text }) => ({ text, isSuspected: false }));
+  return secrets.map((secret) => ({ ...secret, isSuspected: false }));
 }
 
 /** Collects what `former` has where `current` takes a variable from a Secret, or has one of `secrets`. */
@@ -203,19 +209,28 @@ function createHider(secrets: Secrets, digest: KeyedHashFunction, options: Hider
     ...search(text),
     ...(options.alsoHidden?.(text) ?? []),
   ];
+  const wordsByArgument = new Map(secrets.flatMap(({ text, argument }) => (argument ? [[argument, text]] : [])));
+  function findInArgument(text: string): readonly LikelySecret[] {
+    const word = wordsByArgument.get(text);
+    return word === undefined ? [] : [{ start: text.length - word.length, end: text.length, word }];
+  }
+  const addArguments = (path: FieldPath, text: string, likely: readonly LikelySecret[]): readonly LikelySecret[] =>
+    isInArguments(path) ? [...likely, ...findInArgument(text)] : likely;
   return {
     search,
+    findInArgument,
     settings,
     hides,
     isCertain,
     mask: (value, path, alsoHidden) =>
       maskLikelySecrets(value, path, digest, (text, likely) => [
-        ...findHidden(text, likely),
+        ...findHidden(text, addArguments(path, text, likely)),
         ...(alsoHidden?.(text) ?? []),
       ]),
     list(value, path) {
       const hiddenTexts = new Set<string>();
-      mapTexts(value ?? null, judgePath(path), (text, likely) => {
+      mapTexts(value ?? null, judgePath(path), (text, found) => {
+        const likely = addArguments(path, text, found);
         for (const secret of likely) if (hides(secret, text)) hiddenTexts.add(secret.word);
         for (const { start, end } of joinRanges(findHidden(text, likely)))
           for (const line of text.slice(start, end).split("\n")) hiddenTexts.add(line.trim());
@@ -227,7 +242,7 @@ function createHider(secrets: Secrets, digest: KeyedHashFunction, options: Hider
     listSuspected(value, path) {
       const parts: string[] = [];
       mapTexts(showsHidden ? null : (value ?? null), judgePath(path), (text, likely) => {
-        for (const secret of likely)
+        for (const secret of addArguments(path, text, likely))
           if (isOnlySuspected(secret, text)) parts.push(text.slice(secret.start, secret.end));
         return text;
       });

@@ -61,9 +61,10 @@ export function mapTexts(
   if (isList(value)) {
     const passwords = findPasswordsInItems(command, value);
     return mapItems(value, (item, index) =>
-      mapTexts(item, judgeItem(secrecy, value[index - 1]), (text, likely) =>
-        replace(text, [...likely, ...withWords(text, passwords[index] ?? [])]),
-      ),
+      mapTexts(item, judgeItem(secrecy, value[index - 1]), (text, likely) => {
+        const found = withWords(text, passwords[index] ?? []).map((secret) => ({ ...secret, isArgument: true }));
+        return replace(text, [...likely, ...found]);
+      }),
     );
   }
   if (value === null || typeof value === "boolean" || secrecy === "reference" || secrecy === "opaque") return value;
@@ -78,6 +79,10 @@ function mapJsonTexts(json: string, replace: Parameters<typeof mapTexts>[2]): Va
   if (problem !== undefined) return mapTexts(json, "plain", replace);
   const replaced = mapTexts(value, "plain", replace);
   return replaced === value ? json : printJson(replaced);
+}
+
+export function isInArguments(path: FieldPath): boolean {
+  return path.findLast((step) => step.kind === "field")?.name === "args";
 }
 
 export function judgePath(path: FieldPath): Secrecy {

@@ -7,7 +7,7 @@
 
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
-import { maskLikelySecrets } from "./likelySecrets.ts";
+import { isInArguments, maskLikelySecrets } from "./likelySecrets.ts";
 import { replaceMaskedParts } from "./maskedParts.ts";
 import { joinRanges } from "./ranges.ts";
 import type { SecretSearch } from "./secretSearch.ts";
@@ -17,6 +17,7 @@ import { type KeyedHashFunction, listMaskTokens, maskLine, maskText, replaceMask
 interface Side<Content> {
   readonly value: Content;
   readonly search: SecretSearch;
+  readonly findInArgument: SecretSearch;
 }
 
 /** Lists the hidden texts of `theirs` that the file's item or line in their place lacks. They are not for output. */
@@ -27,9 +28,9 @@ export function listNewSecrets(
   digest: KeyedHashFunction,
 ): readonly string[] {
   const textsByToken = new Map<string, string>();
-  const mask = (value: Value, search: SecretSearch): Value =>
+  const mask = (value: Value, { search, findInArgument }: Side<unknown>): Value =>
     maskLikelySecrets(value, path, digest, (text, likely) => {
-      const ranges = joinRanges([...likely, ...search(text)]);
+      const ranges = joinRanges([...likely, ...search(text), ...(isInArguments(path) ? findInArgument(text) : [])]);
       for (const part of ranges.map(({ start, end }) => text.slice(start, end)))
         textsByToken.set(maskLine(part, digest), part).set(maskText(part, digest), part);
       return ranges;
@@ -37,10 +38,10 @@ export function listNewSecrets(
   const reveal = (token: string): string => textsByToken.get(token) ?? token;
   const unmask = (text: string): string => textsByToken.get(text) ?? replaceMaskTokens(text, (_, one) => reveal(one));
 
-  const masked = mask(theirs.value, theirs.search);
+  const masked = mask(theirs.value, theirs);
   if (masked === theirs.value) return [];
   const secrets: string[] = [];
-  replaceMaskedParts(masked, own.value && mask(own.value, own.search), (part, ownPart) => {
+  replaceMaskedParts(masked, own.value && mask(own.value, own), (part, ownPart) => {
     const ownText = String(ownPart ?? "");
     const ownSecrets = listMaskTokens(ownText).map(reveal);
     if (unmask(part) !== unmask(ownText))

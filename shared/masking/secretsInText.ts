@@ -20,6 +20,8 @@ import { containsMaskToken } from "./tokens.ts";
 export interface LikelySecret extends Range {
   /** The secret itself, which may recur elsewhere. The range may go on after it. */
   readonly word: string;
+  /** Set if it is a password by its place in a list of arguments. */
+  readonly isArgument?: boolean;
 }
 
 /** A line that the lines indented below it belong to. */

@@ -54,6 +54,7 @@ export function createSourceRedactor({
     text.length >= minSecretLength && !isHarmless(text) && written.isCertain(text)
       ? [{ start: 0, end: text.length }]
       : find(text, secrecy, passwords);
+  const { findInArgument } = written;
   const isReference = (text: string): boolean => written.settings.list().references.has(text);
   function findInDocument(text: string, { roots, error, hasTemplateSyntax }: DocumentSyntaxTrees): readonly Range[] {
     if (error !== undefined || hasTemplateSyntax)
@@ -63,7 +64,7 @@ export function createSourceRedactor({
     return [
       ...(isManifest ? [] : outsideManifest(text)),
       ...roots.flatMap((root) =>
-        findInNode({ text, find: hasValues ? findInValues : find, isReference }, root, "plain"),
+        findInNode({ text, find: hasValues ? findInValues : find, isReference, findInArgument }, root, "plain"),
       ),
       ...findInComments(text, find),
       ...findSecretData(text),
@@ -117,6 +118,8 @@ interface NodeSearch {
   readonly find: NamedSearch;
   /** Whether the rendering uses a text as the name of an object or of a key. */
   readonly isReference: (text: string) => boolean;
+  /** Knows the passwords of the rendering, since a patch may have `args` without their program. */
+  readonly findInArgument: SecretSearch;
 }
 
 /** `command` is the program of which a list holds the arguments. */
@@ -127,7 +130,10 @@ function findInNode(
   command: readonly string[] = [],
 ): readonly Range[] {
   if (node.kind === "list") {
-    const passwords = findPasswordsInItems(command, listItemTexts(search.text, node));
+    const items = listItemTexts(search.text, node);
+    const passwords = findPasswordsInItems(command, items).map((ranges, index) =>
+      command.length === 0 ? ranges : [...ranges, ...search.findInArgument(items[index] ?? "")],
+    );
     return node.entries.flatMap(({ value }, index) => {
       const itemSecrecy = judgeItem(secrecy, getText(node.entries[index - 1]?.value));
       return value.kind === "scalar"

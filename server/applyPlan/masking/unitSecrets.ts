@@ -13,7 +13,8 @@ import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 
 export const noSecrets: UnitSecrets = { written: [], live: [], liveNames: [] };
 
-const identify = ({ text, isSuspected }: Secrets[number]): string => `${isSuspected} ${text}`;
+const identify = ({ text, isSuspected, argument = "" }: Secrets[number]): string =>
+  `${isSuspected} ${text} ${argument}`;
 
 export function joinSecrets(all: readonly UnitSecrets[]): UnitSecrets {
   const join = (side: "written" | "live"): Secrets => [

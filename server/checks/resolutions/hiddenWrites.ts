@@ -24,12 +24,12 @@ export function markHiddenWrites(snapshot: Snapshot, proposal: Proposal, unit?: 
   const { object, kind } = snapshot;
   const own = getSearches(getObjectSecrets(snapshot));
   const all = unit === undefined ? [own] : [own, getSearches(unit)];
-  const searchLive: SecretSearch = (text) => all.flatMap(({ live }) => live(text));
+  const searchLive: SecretSearch = (text) => all.flatMap(({ live }) => live.search(text));
   const listSecrets = ({ path, value }: FieldValueWrite): readonly string[] =>
     listNewSecrets(
       path,
-      { value, search: searchLive },
-      { value: valueAtPath(object.value, path, kind.type), search: own.written },
+      { ...own.live, value, search: searchLive },
+      { ...own.written, value: valueAtPath(object.value, path, kind.type) },
       hashWithProcessKey,
     );
   // The gate refuses a value that is masked already.
@@ -51,8 +51,8 @@ const getSearches = memoize((secrets: UnitSecrets) => {
   const { written, live } = decideMasking(secrets, hashWithProcessKey, options);
   const known = { written: selectKnownSecrets(secrets.written), live: selectKnownSecrets(secrets.live) };
   return {
-    written: written.search,
-    live: live.search,
+    written,
+    live,
     known: decideMasking(known, hashWithProcessKey, options).live.search,
   };
 });

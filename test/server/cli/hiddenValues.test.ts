@@ -281,3 +281,58 @@ describe("taking a hidden value", () => {
     expect(JSON.stringify(steps)).not.toMatch(/planted|4711/);
   });
 });
+
+describe("a plain password in args, whose program is in command", () => {
+  const printPod = (args: string, owner = ""): string => `spec:
+  selector: {matchLabels: {app: web}}${owner}
+  template:
+    metadata:
+      labels:
+        app: web${owner}
+    spec:
+      containers:
+      - name: app${owner}
+        image: app:1${owner}
+        command: [redis-cli]${owner}
+        args: ${args}
+`;
+  const createProject = () =>
+    setUp(
+      `kind: Deployment\n${printPod("[-a, changeme, ping]")}`,
+      printPod(`[-a, swordfish, info] # ${hand}`, " # @ci"),
+    );
+
+  test.each([...reports, "resolve -o json", "resolve --choose args=take-theirs", "fix --keep-live args"])(
+    "is not printed by %s",
+    async (line) => {
+      const { stdout, stderr } = await createProject().run(line);
+      expect(stdout + stderr).toContain("args");
+      expect(stdout + stderr).not.toMatch(/swordfish|changeme/);
+    },
+  );
+
+  test("is written only if its field is named", async () => {
+    const { run, read } = createProject();
+    await run("resolve --choose-all kubectl-edit=take-theirs --write");
+    await run("fix --keep-live --write");
+    expect(read()).not.toContain("swordfish");
+    await run("resolve --choose args=take-theirs --write");
+    expect(read()).toContain("[-a, swordfish, info]");
+  });
+
+  test("is not printed from a patch, which lacks the program", async () => {
+    const head = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: shop}\n";
+    const { root } = folderWith({
+      "web.yaml": head + printPod("[]"),
+      "patch.yaml": `${head}spec:\n  template:\n    spec:\n      containers:\n      - name: app\n        args: [-a, changeme, ping]\n`,
+      "kustomization.yaml": "resources: [web.yaml]\npatches: [{path: patch.yaml}]\n",
+      "live/web.json": printLive(head + printPod("[]"), printPod(`[-a, swordfish, info] # ${hand}`, " # @ci")),
+    });
+    const { stdout } = await cli(
+      "resolve -k . --live live --field-manager ci --server-side --choose args=take-theirs",
+      { cwd: root },
+    );
+    expect(stdout).toContain("patch.yaml");
+    expect(stdout).not.toMatch(/swordfish|changeme/);
+  });
+});

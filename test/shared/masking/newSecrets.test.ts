@@ -16,6 +16,6 @@ test.each([
   ["a line of JSON", '{\n"a": 1\n}', '{\n"a": 2,\n"token": "abc"\n}', ["abc"]],
   ["one that the file has under another key", "a.token: abc\nb.token: x1\n", "a.token: abc\nb.token: abc\n", ["abc"]],
 ])("finds %s", (_, own, theirs, expected) => {
-  const toSide = (plain: unknown) => ({ value: fromPlainJson(plain), search: () => [] });
+  const toSide = (plain: unknown) => ({ value: fromPlainJson(plain), search: () => [], findInArgument: () => [] });
   expect(listNewSecrets([], toSide(theirs), toSide(own), hashWithProcessKey)).toEqual(expected);
 });
