@@ -31,8 +31,8 @@ export interface Kubeconfig {
   readonly currentContext: string | undefined;
   /** The source files; empty if there is no kubeconfig. */
   readonly files: readonly string[];
-  /** The source of the contexts' namespaces: the kubeconfig context, or the pod when running in-cluster. */
-  readonly namespaceFrom: "context" | "pod";
+  /** The namespace of the pod that this program runs in. As in kubectl, it serves a context that names none. */
+  readonly podNamespace?: string | undefined;
 }
 
 /** A target resolved to everything that a request needs. */
@@ -134,7 +134,11 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
       target.kubeconfig === undefined && "value" in loadResult && isEmptyKubeconfig(loadResult.value);
     const config = (hasNoKubeconfig ? buildInClusterConfig(environment, target.context) : undefined) ?? loadResult;
     if ("problem" in config) return config;
-    const resolvedTarget = resolveTarget(config.value, target, files);
+    const resolvedTarget = resolveTarget(
+      { ...config.value, podNamespace: readPodNamespace(environment) },
+      target,
+      files,
+    );
     if ("problem" in resolvedTarget) return resolvedTarget;
     const { impersonation } = environment;
     const { user: ownUser, contextEntry } = resolvedTarget.value;
@@ -225,7 +229,7 @@ export function readKubeconfig(files: readonly string[]): ValueOrErrorMessage<Ku
     addEntriesIfAbsent(contexts, fileResult.value.contexts);
     currentContext ??= fileResult.value.currentContext;
   }
-  return { value: { clusters, users, contexts, currentContext, files: existingFiles, namespaceFrom: "context" } };
+  return { value: { clusters, users, contexts, currentContext, files: existingFiles } };
 }
 
 function addEntriesIfAbsent<T extends { readonly name: string }>(
@@ -280,10 +284,13 @@ export function resolveTarget(
 function resolveDefaultNamespace(
   target: ClusterTarget,
   { namespace }: ContextEntry,
-  { namespaceFrom }: Kubeconfig,
+  { podNamespace }: Kubeconfig,
 ): Pick<ResolvedTarget, "namespace" | "namespaceFrom"> {
   if (target.namespace) return { namespace: target.namespace, namespaceFrom: "setting" };
-  return namespace === "" ? { namespace: "default", namespaceFrom: "default" } : { namespace, namespaceFrom };
+  if (namespace !== "") return { namespace, namespaceFrom: "context" };
+  return podNamespace
+    ? { namespace: podNamespace, namespaceFrom: "pod" }
+    : { namespace: "default", namespaceFrom: "default" };
 }
 
 function describeMissingFiles(files: readonly string[]): string {
@@ -302,12 +309,13 @@ const inClusterName = "in-cluster";
 
 /** Builds the in-cluster configuration; undefined outside a pod with a service account. */
 function buildInClusterConfig(
-  { env, serviceAccount }: KubeconfigEnvironment,
+  environment: KubeconfigEnvironment,
   context: string | undefined,
 ): ValueOrErrorMessage<Kubeconfig> | undefined {
-  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env;
+  if (!isInPod(environment)) return undefined;
+  const { env, serviceAccount } = environment;
+  const { KUBERNETES_SERVICE_HOST: host = "", KUBERNETES_SERVICE_PORT: port } = env;
   const tokenFile = path.join(serviceAccount, "token");
-  if (!host || !port || !isFile(tokenFile)) return undefined;
   if (context && context !== inClusterName) {
     return {
       problem: `There is no context "${context}", since this pod has no kubeconfig: leave the context out to use the pod's own cluster`,
@@ -319,7 +327,6 @@ function buildInClusterConfig(
   const caEntries: [string, string][] = isFile(caFile) ? [["certificate-authority", caFile]] : [];
   const cluster = parseClusterEntry(inClusterName, new Map([["server", server], ...caEntries]), tokenFile, []);
   const user = parseUserEntry(inClusterName, new Map([["tokenFile", tokenFile]]), tokenFile, []);
-  const namespace = env.POD_NAMESPACE || readPodNamespace(path.join(serviceAccount, "namespace"));
   return {
     value: {
       clusters: new Map([[inClusterName, cluster]]),
@@ -327,14 +334,19 @@ function buildInClusterConfig(
       contexts: new Map([
         [
           inClusterName,
-          { name: inClusterName, file: tokenFile, cluster: inClusterName, user: inClusterName, namespace },
+          { name: inClusterName, file: tokenFile, cluster: inClusterName, user: inClusterName, namespace: "" },
         ],
       ]),
       currentContext: inClusterName,
       files: [tokenFile],
-      namespaceFrom: "pod",
     },
   };
+}
+
+function isInPod({ env, serviceAccount }: KubeconfigEnvironment): boolean {
+  return (
+    Boolean(env.KUBERNETES_SERVICE_HOST && env.KUBERNETES_SERVICE_PORT) && isFile(path.join(serviceAccount, "token"))
+  );
 }
 
 function isFile(file: string): boolean {
@@ -346,7 +358,8 @@ function isFile(file: string): boolean {
 }
 
 /** As in client-go, an unreadable namespace file means no namespace. */
-function readPodNamespace(file: string): string {
-  const text = readTextSync(file);
-  return ("value" in text && text.value?.trim()) || "";
+function readPodNamespace(environment: KubeconfigEnvironment): string | undefined {
+  if (!isInPod(environment)) return undefined;
+  const text = readTextSync(path.join(environment.serviceAccount, "namespace"));
+  return environment.env.POD_NAMESPACE || ("value" in text ? text.value?.trim() : undefined);
 }

@@ -85,6 +85,18 @@ test.each<[string, Record<string, string>, Record<string, string>, object, objec
   expect(kubeconfigs.describe({ ...target, ...more })).toMatchObject(expected);
 });
 
+test.each([
+  ["", {}, { namespace: "runner", namespaceFrom: "pod" }],
+  ["", { POD_NAMESPACE: "env" }, { namespace: "env", namespaceFrom: "pod" }],
+  ["", { POD_NAMESPACE: "env", KUBERNETES_SERVICE_HOST: "" }, { namespace: "default", namespaceFrom: "default" }],
+  ["default", {}, { namespace: "default", namespaceFrom: "context" }],
+])("in a pod, a context with the namespace %j and the variables %j gets %j", (namespace, env, expected) => {
+  const { root, write } = folderWith({ token: "t", namespace: "runner" });
+  const variables = { ...pod, ...env, KUBECONFIG: write("config", config(namespace)) };
+  const kubeconfigs = createKubeconfigResolver({ env: variables, serviceAccount: root });
+  expect(kubeconfigs.describe(target)).toMatchObject({ context: "x", ...expected });
+});
+
 test("a non-empty kubeconfig wins over the in-cluster config, an empty one does not", () => {
   const { root, write } = folderWith({ token: "t", "ca.crt": "c" });
   const file = write("config", "");
