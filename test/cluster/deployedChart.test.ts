@@ -1,5 +1,5 @@
 /** The check reads the chart, the release and the cluster that the real command will. All servers are on loopback. */
-import { copyFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
@@ -160,19 +160,29 @@ test.each(["helm3", "helm4"] as const)(
 );
 
 test.each(["helm3", "helm4"] as const)(
-  "%s's login does not go to another server that the index names",
+  "%s's login is not saved, and does not go to another server that the index names",
   async (name) => {
     const logins: (string | undefined)[] = [];
+    const scratchTexts: string[] = [];
+    const { root: scratch } = folderWith();
     const [{ check }, repository, other] = await Promise.all([
       setUp(name),
       startChartRepository("robot:planted-login"),
       startHttpServer(({ headers }, response) => {
         logins.push(headers.authorization);
+        for (const entry of readdirSync(scratch, { recursive: true, withFileTypes: true }))
+          scratchTexts.push(
+            entry.isFile() ? readFileSync(path.join(entry.parentPath, entry.name), "utf8") : entry.name,
+          );
         response.writeHead(404).end();
       }),
     ]);
     repository.publish("shop", "1.0.0", createChart(false), `${other.url}/shop-1.0.0.tgz`);
-    await check(`-- helm install shop shop --repo ${repository.url} --username robot --password planted-login`);
+    await check(`-- helm install shop shop --repo ${repository.url} --username robot --password planted-login`, {
+      TMPDIR: scratch,
+    });
+    expect(scratchTexts).toContain("downloads");
+    expect(scratchTexts.join()).not.toContain("planted");
     expect([...new Set(logins)]).toEqual([undefined]);
   },
 );

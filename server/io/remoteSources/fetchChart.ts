@@ -36,6 +36,7 @@ interface HelmRepositories {
 
 type HelmRunContext = Omit<FetchContext, "destination">;
 
+const downloadFolderName = "downloads";
 const helmCacheName = "helm-cache";
 const plainHttpError = "HTTP response to HTTPS client";
 
@@ -52,17 +53,19 @@ export async function fetchChart(
   repositories: HelmRepositories,
   context: FetchContext,
 ): Promise<FetchResult> {
-  const downloadFolder = path.join(context.scratch, "downloads");
+  const downloadFolder = path.join(context.scratch, downloadFolderName);
   await mkdir(downloadFolder);
   const { kind, version } = address;
-  const pullArgs = ["pull", "--destination=downloads", ...(context.pullFlags ?? [])];
+  const pullArgs = ["pull", `--destination=${downloadFolderName}`, ...(context.pullFlags ?? [])];
   if (version !== "" && !version.startsWith("sha256:")) pullArgs.push(`--version=${version}`);
   const result = await (kind === "oci"
     ? pullFromRegistry(address, pullArgs, context)
     : pullFromRepository(address, pullArgs, repositories, context));
-  const [archiveName] = await readdir(downloadFolder);
-  if (result.exitCode === 0 && archiveName !== undefined)
-    return unpackChart(path.join(downloadFolder, archiveName), context);
+  const archive = (await readdir(downloadFolder, { recursive: true, withFileTypes: true })).find((entry) =>
+    entry.isFile(),
+  );
+  if (result.exitCode === 0 && archive !== undefined)
+    return unpackChart(path.join(archive.parentPath, archive.name), context);
   throw toPullError(result.stderr, address, context);
 }
 
@@ -120,27 +123,32 @@ async function pullFromRepository(
   // An archive needs no index. Helm would search those of all added repositories for it, which the private cache lacks.
   if (address.chart.endsWith(".tgz"))
     return runHelm([...pullArgs, "--repository-config=none.yaml", "--", `${url}/${address.chart}`], context);
-  if (address.localIndex === undefined && context.pullFlags?.length)
-    return pullWithLogin(url, address.chart, pullArgs, context);
+  if (address.localIndex === undefined && context.pullFlags?.length) return showWithLogin(url, address, context);
   const { name, configArgs, index } = await openRepository(address, repositories, context);
   await writeFiles(new Map([[getIndexFile(name), index]]), context.scratch);
   return runHelm([...pullArgs, ...configArgs, "--", `${name}/${address.chart}`], context);
 }
 
 /**
- * `helm repo update` takes no login, and `helm pull --repo` would send it to any host that the index names. A named
- * repository keeps its login to its own host, as `helm upgrade --repo` does.
+ * Downloads as `helm upgrade --repo` does, which keeps the login to the repository's own host. `helm pull --repo` would
+ * send it to any host that the index names, and `helm repo add` would save it. The archive is left in Helm's cache.
  */
-async function pullWithLogin(
+function showWithLogin(
   url: string,
-  chart: string,
-  pullArgs: readonly string[],
+  { chart, version }: SourceAddress,
   context: HelmRunContext,
 ): Promise<ProgramResult> {
-  const config = "--repository-config=login.yaml";
-  const flags = context.pullFlags?.filter((flag) => !flag.startsWith("--plain-http")) ?? [];
-  const added = await runHelm(["repo", "add", config, ...flags, "--", "repository", url], context);
-  return added.exitCode === 0 ? runHelm([...pullArgs, config, "--", `repository/${chart}`], context) : added;
+  const flags = [
+    "--repository-config=none.yaml",
+    `--repo=${url}`,
+    `--version=${version}`,
+    ...(context.pullFlags ?? []),
+  ];
+  const cache = path.join(context.scratch, downloadFolderName);
+  return runHelm(["show", "chart", ...flags, "--", chart], context, {
+    HELM_REPOSITORY_CACHE: cache,
+    HELM_CONTENT_CACHE: cache,
+  });
 }
 
 /** Whether the repository's current index still lists the archive with this digest. */
@@ -191,7 +199,11 @@ export function normalizeRepositoryUrl(address: string): string {
   return `${protocol}//${host}${pathname.replace(/\/$/, "")}`;
 }
 
-async function runHelm(args: readonly string[], context: HelmRunContext): Promise<ProgramResult> {
+async function runHelm(
+  args: readonly string[],
+  context: HelmRunContext,
+  variables: NodeJS.ProcessEnv = {},
+): Promise<ProgramResult> {
   const helm = await findTool("helm", context);
   if ("problem" in helm) throw new FetchError(helm.problem, "Install Helm");
   const helmCacheFolder = path.join(context.scratch, helmCacheName);
@@ -204,7 +216,7 @@ async function runHelm(args: readonly string[], context: HelmRunContext): Promis
     HELM_CONTENT_CACHE: findContentCache(context.env),
     HELM_DEBUG: "false",
   };
-  return runFetchProgram(helm.path, args, context, { env: { ...helm.env, ...envOverrides } });
+  return runFetchProgram(helm.path, args, context, { env: { ...helm.env, ...envOverrides, ...variables } });
 }
 
 function readWithinLimit(file: string, maxBytes: number): Promise<Buffer> {
