@@ -42,6 +42,14 @@ export type ArgumentToken<Flag extends FlagSyntax> =
   | (WordSpan & { readonly kind: "positional"; readonly word: Word })
   | (WordSpan & { readonly kind: "terminator" });
 
+export function switches(...names: readonly string[]): readonly FlagSyntax[] {
+  return names.map((name) => ({ name }));
+}
+
+export function withValues(...names: readonly string[]): readonly FlagSyntax[] {
+  return names.map((name) => ({ name, value: "VALUE" }));
+}
+
 export function toWords(texts: readonly string[]): readonly Word[] {
   return texts.map((text) => ({ text }));
 }

@@ -4,19 +4,12 @@
  */
 
 import type { DeployCommand, FlagEffect, ToolFlag } from "./command.ts";
+import { switches, withValues } from "./flagSyntax.ts";
 
 type Declaration = Omit<ToolFlag, "effect">;
 
 function declareFlags(effect: FlagEffect, declarations: readonly Declaration[]): readonly ToolFlag[] {
   return declarations.map((declaration) => ({ ...declaration, effect }));
-}
-
-function switches(...names: readonly string[]): readonly Declaration[] {
-  return names.map((name) => ({ name }));
-}
-
-function withValues(...names: readonly string[]): readonly Declaration[] {
-  return names.map((name) => ({ name, value: "VALUE" }));
 }
 
 function lists(...names: readonly string[]): readonly Declaration[] {

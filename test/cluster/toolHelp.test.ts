@@ -5,10 +5,12 @@
  * @module-tag nightly
  */
 import { execFileSync } from "node:child_process";
+import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
+import { helmfileFlags } from "../../server/cli/flags/helmfileCommand.ts";
 import { helmFlagsByVariable, helmPathVariablesByFlag } from "../../server/cli/flags/toolDefaults.ts";
-import { toWords } from "../../shared/deployCommand/flagSyntax.ts";
+import { type FlagSyntax, toWords } from "../../shared/deployCommand/flagSyntax.ts";
 import { listHelpCommands, parseHelpFlags } from "../../shared/deployCommand/helpFlags.ts";
 import { parseDeployCommand } from "../../shared/deployCommand/parseCommand.ts";
 import { flagsByAction } from "../../shared/deployCommand/toolFlags.ts";
@@ -60,7 +62,63 @@ test.each(["helm3", "helm4"])("every variable of %s has a known effect", (name) 
   expect(listUnknownVariables(run(findProgram(name), "--help") + run(findProgram(name), "env"))).toEqual([]);
 });
 
+const findHelmfile = (): string =>
+  path.join(run("sh", path.join(import.meta.dirname, "condaPrograms.sh"), "helmfile=1.5.2").trim(), "helmfile");
+
 test("every variable of helmfile has a known effect", () => {
-  const folder = run("sh", path.join(import.meta.dirname, "condaPrograms.sh"), "helmfile=1.5.2").trim();
-  expect(listUnknownVariables(run(path.join(folder, "helmfile"), "sync", "--help"))).toEqual([]);
+  expect(listUnknownVariables(run(findHelmfile(), "sync", "--help"))).toEqual([]);
+});
+
+test.each(["apply", "sync"])("every flag of helmfile %s is declared, with its syntax", (action) => {
+  const describe = ({ name, short = "", value }: FlagSyntax) => `${name} ${short} ${value !== undefined}`;
+  const listed = parseHelpFlags("helm", run(findHelmfile(), action, "--help")).map(describe);
+  expect(listed).toContain("environment e true");
+  expect(listed.filter((flag) => !helmfileFlags.map(describe).includes(flag))).toEqual([]);
+});
+
+test("helmfile build takes every flag that is said to be in its output", () => {
+  const listed = parseHelpFlags("helm", run(findHelmfile(), "build", "--help")).map(({ name }) => name);
+  expect(helmfileFlags.filter(({ name, effect }) => effect === "built" && !listed.includes(name))).toEqual([]);
+});
+
+const kubectlVariablesByEffect = {
+  followed: [
+    ...["KUBECONFIG", "KUBERC", "KUBECTL_KUBERC", "HOME", "HOMEDRIVE", "HOMEPATH", "USERPROFILE", "NO_PROXY"],
+    ...["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT", "POD_NAMESPACE"],
+  ],
+  /** The first serves only where no kubeconfig names a server, the second only `--applyset`. The check refuses both. */
+  gap: ["KUBERNETES_MASTER", "KUBECTL_APPLYSET"],
+  none: [
+    ...["LANG", "LC_ALL", "LC_MESSAGES", "TERM", "NO_COLOR", "WT_SESSION", "SHELL", "PATH", "KUBECACHEDIR"],
+    ...["KUBECTL_EXTERNAL_DIFF", "KUBECTL_REMOTE_COMMAND_WEBSOCKETS", "KUBECTL_PORT_FORWARD_WEBSOCKETS"],
+    ...["KUBE_CLIENT_BACKOFF_BASE", "KUBE_CLIENT_BACKOFF_DURATION", "KUBE_WATCHLIST_INCONSISTENCY_DETECTOR"],
+    ...["KUBE_PATCH_CONVERSION_DETECTOR", "KUBE_CACHE_MUTATION_DETECTOR"],
+    ...["DISABLE_HTTP2", "HTTP2_READ_IDLE_TIMEOUT_SECONDS", "HTTP2_PING_TIMEOUT_SECONDS"],
+  ],
+};
+
+// kubectl's help lists no variable, so they are read from the packages that the tests' kubectl is built from.
+test("every variable of kubectl has a known effect", () => {
+  const folders = run("sh", path.join(import.meta.dirname, "listKubectlSources.sh"))
+    .trim()
+    .split("\n");
+  const sources = folders.flatMap((folder) =>
+    globSync("*.go", { cwd: folder, exclude: ["*_test.go"] }).map((file) =>
+      readFileSync(path.join(folder, file), "utf8"),
+    ),
+  );
+  const names = sources.flatMap((source) =>
+    [...source.matchAll(/(?:(?:Getenv|LookupEnv)\(|(?:FeatureGate|EnvVar|envBackoff\w+) += )"([A-Z_\d]+)"/g)].map(
+      ([, name]) => name,
+    ),
+  );
+  expect(names).toContain("POD_NAMESPACE");
+  expect(
+    names.filter(
+      (name) =>
+        !Object.values(kubectlVariablesByEffect)
+          .flat()
+          .includes(name ?? ""),
+    ),
+  ).toEqual([]);
 });

@@ -98,7 +98,16 @@ test.each([
   ["check -n a -- kubectl apply -f a -n b", "--namespace differs"],
   ["check -- kubectl apply -f a --timeout 300", "takes --timeout only with a duration"],
   ["check -- kubectl apply -f a --server-side --dry-run=client", "only with a client-side apply"],
-  ["diff -- helmfile -e prod apply", "kubectl ownership diff --helmfile helmfile.yaml"],
+  [
+    "diff -- helmfile apply --wait",
+    "is not read. In its repository, run: kubectl ownership diff --helmfile helmfile.yaml",
+  ],
+  [
+    "diff -- helmfile -e planted apply -l a=planted --kubeconfig planted",
+    "run: helmfile --environment … --selector … build --embed-values | kubectl ownership diff --kubeconfig … --helmfile -",
+  ],
+  ["check -- helmfile sync --set a=planted --reuse-values", "cannot follow --set and --reuse-values"],
+  ["check -- helmfile sync --planted", "cannot follow an unknown flag"],
   ["check -- flux reconcile kustomization apps -n flux-system", "kubectl ownership check -R -f ."],
   ["check -- argocd app sync web --auth-token planted", "kubectl ownership check -R -f ."],
   ["check -- kustomize build .", "kubectl ownership check -k FOLDER"],

@@ -48,6 +48,13 @@ test.each<[line: string, variables: Variables, target: string, files?: Variables
     "/shop",
     { "helmfile.yaml": release.replace("own", 'own, values: ["{{ .Release.Namespace }}.yaml"]'), "shop.yaml": "{}" },
   ],
+  // `helmfile --chart ./chart build` prints this.
+  [
+    "--helmfile helmfile.yaml",
+    {},
+    "/own",
+    { "helmfile.yaml": `chart: ./chart\n${release.replace("./chart", "./old")}` },
+  ],
   ["-f helmfile.yaml", { HELMFILE_NAMESPACE: "shop" }, "/shop"],
   ["--helmfile helmfile.yaml", { HELMFILE_KUBE_CONTEXT: "live", HELM_KUBECONTEXT: "other" }, "live/own"],
   [

@@ -52,10 +52,11 @@ export const helmfileDiscovery: UnitDiscovery = {
       : stringsAt(state, "bases").map((name) => path.resolve(path.dirname(file), name));
     const bases = await Promise.all(baseFiles.slice(0, maxBases).map((baseFile) => readBase(baseFile, repository)));
     const layers = [...bases.flat(), state];
+    const commonChart = layers.map((layer) => stringAt(layer, "chart")).findLast(Boolean);
     const releases = await Promise.all(
       layers
         .flatMap((layer) => listAt(layer, "releases"))
-        .map((release) => declareRelease(release, path.dirname(file), baseFiles, repository)),
+        .map((release) => declareRelease(release, commonChart, path.dirname(file), baseFiles, repository)),
     );
     // An unreadable base is reported here only if there are no releases. Otherwise each release reports it when it is
     // rendered, since the base may hold its settings.
@@ -111,12 +112,13 @@ async function readBase(file: string, repository: Repository): Promise<readonly 
 
 async function declareRelease(
   release: Value,
+  commonChart: string | undefined,
   baseFolder: string,
   baseFiles: readonly string[],
   repository: Repository,
 ): Promise<DeclaredApply> {
   const folder = await findLocalChart(
-    expandReleasePlaceholders(stringAt(release, "chart") ?? "", release),
+    expandReleasePlaceholders(commonChart ?? stringAt(release, "chart") ?? "", release),
     baseFolder,
     repository,
   );

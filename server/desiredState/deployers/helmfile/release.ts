@@ -118,7 +118,7 @@ export async function renderRelease(
   const writtenEntry = state.releases.find((item) => equalValues(item.value, declaration.value));
   // The release is missing from the state if a later document of the helmfile replaces the list of releases.
   if (writtenEntry === undefined) return { rendering: { objects: [], files: new Map() } };
-  const releaseEntry = withCommonNamespace(withoutUnusedOptions(restoreStringScalars(writtenEntry)), state);
+  const releaseEntry = withCommonFields(withoutUnusedOptions(restoreStringScalars(writtenEntry)), state);
   const { value } = releaseEntry;
   const name = stringAt(value, "name") ?? declaration.name;
   const settings = state.settings.value;
@@ -224,12 +224,12 @@ async function renderUninstall(
   });
 }
 
-/** The helmfile's namespace replaces the release's, also in `{{ .Release.Namespace }}`. */
-function withCommonNamespace(releaseEntry: LocatedValue, { settings }: HelmfileState): LocatedValue {
-  const namespace = fieldAt(settings, "namespace");
-  return namespace?.value
-    ? assembleLocatedMap(new Map(getFields(releaseEntry)).set("namespace", namespace), releaseEntry)
-    : releaseEntry;
+/** The helmfile's namespace and chart replace the release's, the former also in `{{ .Release.Namespace }}`. */
+function withCommonFields(releaseEntry: LocatedValue, { settings }: HelmfileState): LocatedValue {
+  const common = [...getFields(settings)].filter(([key, { value }]) => ["namespace", "chart"].includes(key) && value);
+  return common.length === 0
+    ? releaseEntry
+    : assembleLocatedMap(new Map([...getFields(releaseEntry), ...common]), releaseEntry);
 }
 
 /** Counterparts in Go: `ApplyOverrides`, `ExecuteTemplates` and `kubeConnectionFlags`. */
