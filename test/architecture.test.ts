@@ -231,7 +231,7 @@ test("only the judge approves edits, and no strategy asks it", () => {
   const listMatching = (pattern: RegExp): string[] =>
     sources.filter((file) => pattern.test(readFileSync(path.join(root, file), "utf8"))).sort();
   expect(listMatching(/\bas Approved\b/)).toEqual([`${judge}/approve.ts`]);
-  expect(listMatching(/import \{[^}]*\bapprove\b/)).toEqual([`${judge}/objects.ts`, `${judge}/trial.ts`]);
+  expect(listMatching(/import \{[^}]*\bapprove\b/)).toEqual([`${judge}/trial.ts`]);
   const strategies = sources.filter((file) => file.startsWith("server/applyPlan/edits/strategies/"));
   expect(strategies).not.toEqual([]);
   expect(strategies.flatMap(importsOf).filter((file) => file.startsWith(judge))).toEqual([]);

@@ -2,16 +2,17 @@
 
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import type { SimulationFailure } from "../../checks/resolutions/public.ts";
 import type { Rendering } from "../../desiredState/render/public.ts";
 import { listFixEdits, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
 import { approveUnrendered } from "../edits/judge/approve.ts";
-import { approveFix } from "../edits/judge/objects.ts";
+import { tryFix } from "../edits/judge/result.ts";
 import type { FixScope } from "../edits/scope.ts";
 import { maxFieldSearches } from "../edits/scope.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../edits/sourceFixes.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { EditPolicy } from "../types/change.ts";
+import type { Approved, EditPolicy } from "../types/change.ts";
 import type { FileFix, FixRefusalHandler, ProposedFix } from "../types/findings.ts";
 import { addCopyCommandFixes } from "./commandFixes.ts";
 import type { QueryContext } from "./context.ts";
@@ -68,8 +69,10 @@ export async function findFixAll(
   return approved?.version === file.version ? approved : undefined;
 }
 
+type Approval = { readonly files: Approved } | SimulationFailure;
+
 /** Caches the judge's answers, since editors ask for quick fixes whenever the cursor moves. */
-const getApprovalCache = memoize((_rendering: Rendering) => new Map<string, ReturnType<typeof approveFix>>());
+const getApprovalCache = memoize((_rendering: Rendering) => new Map<string, Promise<Approval>>());
 
 /** `scope.file` is the source file in which the fixes were asked for. */
 async function selectApprovedFixes(
@@ -90,7 +93,10 @@ async function selectApprovedFixes(
       onRefusal?.(fix.title, "there are too many fixes to try. Select fewer lines");
       continue;
     }
-    const judge = () => approveFix(applied, { files, targetIds: listFixedIds(applied, findings) }, policy);
+    const judge = async (): Promise<Approval> => {
+      const trial = await tryFix(applied, { files, targetIds: listFixedIds(applied, findings) }, policy);
+      return "failure" in trial ? trial : { files: trial.preview.files };
+    };
     const approval = await (cache === undefined ? judge() : getOrCompute(cache, key, judge));
     if ("failure" in approval) onRefusal?.(fix.title, approval.failure);
     else selected.push({ ...fix, files: approval.files });

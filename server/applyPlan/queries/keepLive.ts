@@ -37,6 +37,7 @@ import {
   type UnitObject,
 } from "../edits/unitObjects.ts";
 import type { KeepLiveOutcome, Rewrite } from "../types/rewrites.ts";
+import { describeRewrittenApply } from "./review/verdict.ts";
 
 /** Limits the choices for a rendered unit in one run, since each one renders the unit at least once. */
 const maxRenderedChoices = 50;
@@ -74,7 +75,9 @@ export async function planKeepLiveRewrite(scope: FixScope, pathTexts: readonly s
     }),
   ]);
   const matchedPaths = selections.flatMap(({ matchedTexts }) => matchedTexts);
-  return { files: "failure" in trial ? noEdits : trial.preview.files, keptLive: { outcomes, matchedPaths } };
+  const keptLive = { outcomes, matchedPaths };
+  if ("failure" in trial) return { files: noEdits, keptLive };
+  return { files: trial.preview.files, keptLive, verdict: await describeRewrittenApply(scope, trial) };
 }
 
 /** Sorts an object's choices like its findings, so that new keys and patches get the order that `resolve` gives them. */

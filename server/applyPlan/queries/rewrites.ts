@@ -1,7 +1,6 @@
 /** "Fix all", "Remove Fields I Don't Own" and `fix --keep-live` for every file of a unit. */
 
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
-import type { VerdictAfterEdits } from "../../../shared/protocol/review.ts";
 import { listPreferredFixes } from "../../checks/fixes/public.ts";
 import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
 import { hasFieldSetInFile } from "../../desiredState/render/public.ts";
@@ -10,17 +9,15 @@ import { listFixEdits, listFixesInRange, listSafeFixes, mergeFixes } from "../an
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
-import { listEditedTexts, noChange, withFileText } from "../edits/change.ts";
+import { listEditedTexts, withFileText } from "../edits/change.ts";
 import { listControllerFixes } from "../edits/goals/settle.ts";
-import type { Approval } from "../edits/judge/approve.ts";
 import { noEdits } from "../edits/judge/approve.ts";
-import { approveFix, judgeObjects } from "../edits/judge/objects.ts";
 import { listAffectedNames, toFieldEffects } from "../edits/judge/policy.ts";
+import { judgeFixes } from "../edits/judge/result.ts";
 import { judgeTexts } from "../edits/judge/texts.ts";
 import { toRenderedObjectFix } from "../edits/renderedFix.ts";
 import type { FixScope } from "../edits/scope.ts";
 import { addFoundTexts } from "../edits/scope.ts";
-import { listScopeObjects } from "../edits/scopePlan.ts";
 import { isClusterSpecificFix, listSafeFixesForSourceFile } from "../edits/sourceFixes.ts";
 import { buildOverlayOrValuesEdit } from "../edits/strategies/tracedEdits.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
@@ -31,7 +28,7 @@ import type { QueryContext } from "./context.ts";
 import { listFixedIds } from "./fixes.ts";
 import { planKeepLiveRewrite } from "./keepLive.ts";
 import { planUnitRemoval } from "./review/unitRemoval.ts";
-import { describeVerdict } from "./review/verdict.ts";
+import { describeRewrittenApply } from "./review/verdict.ts";
 
 /** The safe fixes of a rendered unit, and the findings that the edits of each file resolve. */
 interface SafeFixes {
@@ -46,20 +43,8 @@ export async function planRewrite(
   fileAt: PlanContext["fileAt"],
   commandFolder: string | undefined,
 ): Promise<Rewrite> {
-  const { file, build } = scope;
   const rewrite = await planEdits(scope, kind, fileAt, commandFolder);
-  const { files, unowned } = rewrite;
-  const verdict =
-    unowned !== undefined || files.length === 0 ? unowned?.verdict : await describeEditedApply(scope, files);
-  return { ...rewrite, verdict, file: build === undefined ? getPlanFileName(file) : undefined };
-}
-
-/** The edits are approved already, and may correct any object's kind or name. */
-async function describeEditedApply(scope: FixScope, files: readonly FileEdits[]): Promise<VerdictAfterEdits> {
-  const objects = listScopeObjects(scope);
-  const steps = { ...noChange, files, targetIds: new Set(objects.map(({ located }) => located.summary.id)) };
-  const edited = await judgeObjects(objects, steps, new Set(objects));
-  return describeVerdict(scope, { siblings: [], name: scope.build?.name }, { steps, edited });
+  return { ...rewrite, file: scope.build === undefined ? getPlanFileName(scope.file) : undefined };
 }
 
 async function planEdits(
@@ -78,6 +63,7 @@ async function planEdits(
     });
     return {
       files: removal.files,
+      verdict: removal.verdict,
       unowned: { ...removal, file: build === undefined ? getPlanFileName(file) : undefined, usesOwnManagedFields },
     };
   }
@@ -111,23 +97,23 @@ function listUnresolved(findings: ProposedFix["findings"], { resolved }: SafeFix
   return findings.filter(({ path }) => !paths.has(path));
 }
 
-/** Tries all files together. If that fails, adds one at a time, and notes why the others are left out. */
 async function selectApprovedFiles(scope: FixScope, { files, resolved }: SafeFixes): Promise<Rewrite> {
-  const listResolved = (tried: readonly FileEdits[]): ProposedFix["findings"] =>
-    resolved.flatMap(({ file, finding }) => (tried.some(({ path }) => path === file) ? finding : []));
-  const tryFiles = (tried: readonly FileEdits[]) =>
-    approveFix(scope, { files: tried, targetIds: listFixedIds(scope, listResolved(tried)) }, "unasked");
-  const joint = await tryFiles(files);
-  let approval: Approval = "failure" in joint ? { files: noEdits, effects: [] } : joint;
-  const notes = [];
-  for (const file of "failure" in joint ? files : []) {
-    const extended = await tryFiles([...approval.files, file]);
-    if ("failure" in extended) notes.push({ file: file.path, text: `a fix is left out: ${extended.failure}` });
-    else approval = extended;
-  }
-  for (const { text } of toFieldEffects(listAffectedNames(approval.effects)))
-    notes.push({ file: approval.files[0]?.path ?? "", text });
-  return { files: approval.files, resolved: listResolved(approval.files), notes };
+  const fixes = files.map((edited) => {
+    const findings = resolved.flatMap(({ file, finding }) => (file === edited.path ? finding : []));
+    return { path: edited.path, files: [edited], findings, targetIds: listFixedIds(scope, findings) };
+  });
+  const { trial, refusals } = await judgeFixes(scope, fixes);
+  const notes = [...refusals].map(([{ path }, reason]) => ({ file: path, text: `a fix is left out: ${reason}` }));
+  if (trial === undefined) return { files: noEdits, notes };
+  const approved = trial.preview.files;
+  for (const { text } of toFieldEffects(listAffectedNames(trial.edited.effects)))
+    notes.push({ file: approved[0]?.path ?? "", text });
+  return {
+    files: approved,
+    resolved: fixes.flatMap((fix) => (refusals.has(fix) ? [] : fix.findings)),
+    notes,
+    verdict: await describeRewrittenApply(scope, trial),
+  };
 }
 
 /**

@@ -39,6 +39,7 @@ import {
 import { buildResultJson, combineResult, printCombinedResult } from "../resolve/combinedResult.ts";
 import { describeUnacceptedObjects } from "../resolve/dryRuns.ts";
 import { composeFinalCommand } from "../resolve/finalCommand.ts";
+import { joinUnits } from "../resolve/joinUnits.ts";
 import { askForChoices } from "../resolve/questions.ts";
 import { describeRemainingLoss } from "../resolve/remainingLoss.ts";
 import { resolveInputFlags } from "../resolve/resolveStep.ts";
@@ -165,9 +166,11 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
   });
   if (hasQuit) return quit();
   // Later planning runs discard stderr, because the first run has already printed the same notes about the inputs.
-  const planAgain = (tries: ResolutionRequest["tries"]): Promise<PlanRun | undefined> =>
-    planInputs(options, { ...environment, stderr: () => undefined }, toRequest(tries));
-  let run = firstRun;
+  async function planAgain(tries: ResolutionRequest["tries"]): Promise<PlanRun | undefined> {
+    const laterRun = await planInputs(options, { ...environment, stderr: () => undefined }, toRequest(tries));
+    return laterRun && joinUnits(laterRun);
+  }
+  let run = firstRun && joinUnits(firstRun);
   for (const note of notes) printLine(environment.stderr, note);
   if (run === undefined) return exitCodes.usage;
   const readExitCode = chooseExitCode(run, options, false);

@@ -5,10 +5,8 @@
  * override that conflict too.
  */
 
-import { isDeepStrictEqual } from "node:util";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { groupBy } from "../../../shared/util/collections.ts";
 import { joinChanges } from "../../applyPlan/edits/public.ts";
 import type { Plan, PlannedObject, Preview, UnitFinding } from "../../applyPlan/types/public.ts";
 import { foldRows, toChangedObject } from "../../checks/printers/public.ts";
@@ -39,34 +37,22 @@ export interface CombinedResult {
   /** Whether an apply fails for a field that is not decided. Only options that enable an edit are then listed. */
   readonly isBlocked: boolean;
   readonly preview: Preview;
-  /** Why the choices of several units cannot be carried out together. The preview is then empty. */
-  readonly problem: string | undefined;
   readonly verdict: Verdict;
   /** Why the deployer starts no apply of a contested field. */
   readonly deferral: UnitFinding | undefined;
 }
 
+/** `run` has passed `joinUnits`. */
 export function combineResult(run: PlanRun): CombinedResult {
-  const { plans, getFileName } = run;
+  const { plans } = run;
   const fields = listDisputedFields(plans);
   const openFields = fields.filter(({ dispute }) => dispute.chosen === undefined);
   const suppressedConflict = findSuppressedConflict(plans);
   const isBlocked = suppressedConflict !== undefined || openFields.some(failsApply);
   const recipes = listRecipes(plans, isBlocked);
-  const files = [
-    ...groupBy(
-      recipes.flatMap((recipe) => recipe.files),
-      ({ path }) => path,
-    ).values(),
-  ];
-  const clash = files.find(([first, ...others]) => others.some(({ edits }) => !isDeepStrictEqual(edits, first.edits)));
-  const problem =
-    clash &&
-    `several releases or overlays need different edits of ${getFileName(clash[0].path)}: resolve one at a time`;
-  const collect = <Item>(list: (recipe: Preview) => readonly Item[]): readonly Item[] =>
-    problem === undefined ? recipes.flatMap(list) : [];
+  const collect = <Item>(list: (recipe: Preview) => readonly Item[]): readonly Item[] => recipes.flatMap(list);
   const preview: Preview = {
-    files: joinChanges(problem === undefined ? recipes : []).files,
+    files: joinChanges(recipes).files,
     editTexts: [...new Set(collect(({ editTexts }) => editTexts))],
     lookupFiles: collect(({ lookupFiles }) => lookupFiles),
     commands: [...new Map(collect(({ commands }) => commands).map((command) => [command.line, command])).values()],
@@ -75,14 +61,13 @@ export function combineResult(run: PlanRun): CombinedResult {
     ],
     effects: collect(({ effects }) => effects),
   };
-  const verdict = judgeResult(run, openFields, problem === undefined);
+  const verdict = judgeResult(run, openFields);
   return {
     fields,
     openFields,
     suppressedConflict,
     isBlocked,
     preview,
-    problem,
     verdict,
     deferral: findDeferral(fields),
   };
@@ -158,7 +143,7 @@ export function buildResultJson(
   result: CombinedResult,
   writtenFiles: readonly string[],
 ): object {
-  const { fields, openFields, preview, problem, verdict } = result;
+  const { fields, openFields, preview, verdict } = result;
   const dryRuns = listDryRuns(plans).map((report) => ({ ...report, object: toJsonKey(report.object) }));
   const resolutions = listJsonResolutions(
     fields.map((field, index) => ({ ...field, place: ["fields", index] })),
@@ -197,7 +182,7 @@ export function buildResultJson(
     otherErrors: verdict.otherErrorCount + verdict.refusedObjects.length,
     notChecked: verdict.notCheckedCount,
     ...(dryRuns.length > 0 && { verified: dryRuns }),
-    problem: problem ?? fields.find(({ dispute }) => dispute.refusal)?.dispute.refusal,
+    problem: fields.find(({ dispute }) => dispute.refusal)?.dispute.refusal,
     written: writtenFiles.map(getFileName),
   };
 }

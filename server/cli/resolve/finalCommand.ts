@@ -27,9 +27,9 @@ export interface FinalCommand {
 export function composeFinalCommand(
   command: DeployCommand,
   plans: readonly Plan[],
-  { preview: { options }, problem, openFields, isBlocked }: CombinedResult,
+  { preview: { options }, openFields, isBlocked }: CombinedResult,
 ): FinalCommand | undefined {
-  if (problem !== undefined || isBlocked || openFields.length > 0) return undefined;
+  if (isBlocked || openFields.length > 0) return undefined;
   // The units that the command's objects declare are applied by their own deployers.
   if (options.some((option) => option.arguments.length === 0 || option.unitName !== undefined)) return undefined;
   const addedTokens = splitArguments(

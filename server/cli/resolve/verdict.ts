@@ -41,11 +41,7 @@ export interface LeftOutField {
   readonly finding: ObjectFinding<PlanFinding>;
 }
 
-export function judgeResult(
-  run: PlanRun,
-  openFields: readonly DisputedField[],
-  areChoicesCompatible: boolean,
-): Verdict {
+export function judgeResult(run: PlanRun, openFields: readonly DisputedField[]): Verdict {
   const { plans, isComplete } = run;
   const otherErrorCount = listFindings(plans).filter(
     ({ severity, dispute }) => severity === "error" && dispute === undefined,
@@ -55,8 +51,7 @@ export function judgeResult(
   const { counts, doubtCount } = getVerdict(plans);
   // Unknown deletions keep the result from being certain, but they cannot hide a contested field.
   const deletionGapCount = countDeletionGaps(plans);
-  const isAccepted =
-    isComplete && areChoicesCompatible && otherErrorCount + refusedObjects.length === 0 && plans.every(isPlanAccepted);
+  const isAccepted = isComplete && otherErrorCount + refusedObjects.length === 0 && plans.every(isPlanAccepted);
   const isDecided = isAccepted && doubtCount === deletionGapCount && openFields.length + leftOutFields.length === 0;
   return {
     otherErrorCount,

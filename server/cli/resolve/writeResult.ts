@@ -76,18 +76,17 @@ export function printNextSteps(
   written: WrittenResult | undefined,
   finalCommand: FinalCommand | undefined,
 ): string {
-  const { fields, openFields, preview, problem, verdict, deferral } = result;
+  const { fields, openFields, preview, verdict, deferral } = result;
   const warningSteps = verdict.isDecided || fields.length > 0 ? listWarningSteps(run.plans, result) : [];
   const hasSteps = [fields, verdict.leftOutFields, preview.files, preview.commands, warningSteps].flat().length > 0;
   const lines: string[] = [];
-  if (problem === undefined && run.plans.some(({ recipe }) => recipe?.mergesPatch))
+  if (run.plans.some(({ recipe }) => recipe?.mergesPatch))
     lines.push(
       "A patch hides a change of the chart or of your values. The edit merges it in, and keeps the patch's lines",
     );
   if (written !== undefined && written.files.length > 0)
     lines.push(`Changed ${formatList(written.files.map(run.getFileName), 5)}`);
-  if (problem !== undefined) lines.push(`These choices do not work together: ${problem}`);
-  else if (!hasSteps) lines.push(describeRunWithoutChoices(run, verdict));
+  if (!hasSteps) lines.push(describeRunWithoutChoices(run, verdict));
   else {
     lines.push("Next:", ...describeNextSteps(run, result, written, warningSteps).flatMap(numberStep));
     lines.push(...describeJoinedCommands(result, written));

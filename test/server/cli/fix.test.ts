@@ -27,6 +27,10 @@ function setUp(files: Readonly<Record<string, string>> = {}) {
   };
 }
 
+test("the preview of the safe fixes ends with the judge's verdict on them", async () => {
+  expect((await setUp().fix("-f api.yaml")).stderr).toMatch(/api.yaml: After these edits, the apply will /);
+});
+
 test("prints a diff, and changes the file only with --write", async () => {
   const { fix, read } = setUp();
   const { code, stdout, stderr } = await fix("-f api.yaml");
@@ -206,10 +210,10 @@ spec:
 test("a rewrite that overlaps an earlier one is postponed, unless it changes nothing more", () => {
   const removeAt = (...offsets: readonly number[]) => {
     const edits = offsets.map((start) => ({ range: { start, end: start + 1 }, newText: "" }));
-    return { files: approved([{ path: "a.yaml", text: "0123456789", edits }]) };
+    return { files: approved([{ path: "a.yaml", text: "012345\n---\n6789", edits }]) };
   };
-  const rewrites = [removeAt(0), removeAt(0), removeAt(0, 4), removeAt(8)];
-  expect(joinChanges(rewrites)).toEqual({ ...removeAt(0, 8), postponed: [removeAt(0, 4)] });
+  const rewrites = [removeAt(0), removeAt(0), removeAt(0, 4), removeAt(3), removeAt(13)];
+  expect(joinChanges(rewrites)).toEqual({ ...removeAt(0, 13), postponed: [removeAt(0, 4), removeAt(3)] });
 });
 
 test("a unit that overlaps another in one file is written in none", () => {

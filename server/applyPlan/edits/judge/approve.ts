@@ -1,7 +1,8 @@
 /** The only maker of `Approved`. The architecture test lists who may call `approve`. */
 
 import { isDeepStrictEqual } from "node:util";
-import { rangesTouch } from "../../../../shared/manifest/model.ts";
+import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import type { SourceRedactor } from "../../../../shared/masking/sourceValues.ts";
 import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { flagValuesName } from "../../../desiredState/render/public.ts";
@@ -13,21 +14,16 @@ import { judgeForbiddenWrites, judgeTexts } from "./texts.ts";
 
 export const noEdits: Approved = markApproved([]);
 
-export interface Approval {
-  readonly files: Approved;
-  readonly effects: readonly Effect[];
-}
-
 export function approve(
   files: readonly FileEdits[],
   effects: readonly Effect[],
   policy: EditPolicy,
-): Approval | SimulationFailure {
+): { readonly files: Approved } | SimulationFailure {
   const refused = findRefusedEffect(effects, policy);
   if (refused !== undefined) return { failure: refused.text };
   const isWritten = ({ path, edits, creation }: FileEdits): boolean =>
     path !== flagValuesName && (edits.length > 0 || creation !== undefined);
-  return { files: markApproved(files.filter(isWritten)), effects };
+  return { files: markApproved(files.filter(isWritten)) };
 }
 
 /** Approves a fix that is not rendered, such as the repair of a patch or a reference. Undefined if its texts forbid it. */
@@ -53,8 +49,8 @@ function approveByEffects<Proposed extends Pick<PlanFix, "files">>(
 }
 
 /**
- * Joins the edits of several units. Where two change the same place differently, the first wins. The other is
- * `postponed` as a whole, because its edits were judged together.
+ * Joins the edits of several units. Where two change the same document differently, nothing has judged the result, so the
+ * first wins. The other is `postponed` as a whole, because its edits were judged together.
  */
 export function joinChanges<Part extends { readonly files: Approved }>(
   parts: readonly Part[],
@@ -73,8 +69,19 @@ function joinFileEdits(first: FileEdits | undefined, second: FileEdits): FileEdi
   if (first === undefined) return second;
   const joined = second.redactors ? { ...first, redactors: [...(first.redactors ?? []), ...second.redactors] } : first;
   if (second.edits.every((edit) => first.edits.some((other) => isDeepStrictEqual(edit, other)))) return joined;
-  const overlaps = second.edits.some(({ range }) => first.edits.some((edit) => rangesTouch(edit.range, range)));
+  const editedDocuments = listEditedDocuments(first);
+  const overlaps = second.edits.some(({ range }) => editedDocuments.some((document) => rangesTouch(document, range)));
   return overlaps || first.text !== second.text ? undefined : { ...joined, edits: [...first.edits, ...second.edits] };
+}
+
+function listEditedDocuments({ text, edits }: FileEdits): readonly Range[] {
+  let end = 0;
+  const documents = splitDocuments(text).map(({ text: { length } }) => {
+    end += length;
+    return { start: end - length, end };
+  });
+  const ranges = edits.map(({ range }) => range);
+  return [...ranges, ...documents.filter((document) => ranges.some((range) => rangesTouch(document, range)))];
 }
 
 /** Says how the files are shown, which changes no edit. */

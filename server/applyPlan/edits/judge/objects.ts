@@ -11,7 +11,6 @@ import { listIgnoredPaths, withLookedUpValues } from "../../../../shared/ownersh
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { causesNewError, causesNewFailure } from "../../../checks/resolutions/public.ts";
 import type { Consequence } from "../../../checks/rules/public.ts";
 import { doesAnyRuleReportFailure } from "../../../checks/rules/public.ts";
@@ -22,7 +21,7 @@ import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
-import type { Change, EditPolicy } from "../../types/change.ts";
+import type { Change } from "../../types/change.ts";
 import type { ObjectEffects } from "../../types/resolutions.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import { listEditedTexts } from "../change.ts";
@@ -31,11 +30,8 @@ import { renderScope, simulateEditedFile } from "../editedScope.ts";
 import { readIgnorePolicy } from "../goals/omitField.ts";
 import { fetchPendingLiveObjects } from "../liveReads.ts";
 import { type FixScope, hasUnitToEdit } from "../scope.ts";
-import { listScopeObjects } from "../scopePlan.ts";
 import type { UnitObject } from "../unitObjects.ts";
 import { getSnapshot } from "../unitObjects.ts";
-import type { Approval } from "./approve.ts";
-import { approve } from "./approve.ts";
 import type { Effect, Hazard } from "./policy.ts";
 import { findRefusedEffect, toFieldEffects } from "./policy.ts";
 import { judgeNeededFlags } from "./rendering.ts";
@@ -61,22 +57,6 @@ export interface EditedObjects {
 }
 
 const unedited: EditedObjects = { scopes: new Map(), snapshots: new Map(), created: [], effects: [] };
-
-/**
- * For edits without a choice: quick fixes, Fix all, and removals that nobody contests. `scope.file` is the applied one.
- */
-export async function approveFix(
-  scope: FixScope,
-  change: Pick<Change, "files" | "targetIds">,
-  policy: EditPolicy,
-): Promise<Approval | SimulationFailure> {
-  const { files, targetIds } = change;
-  // An edit of a plain manifest stays in the objects that it is meant for.
-  const objects = scope.build === undefined || files.length === 0 ? [] : listScopeObjects(scope);
-  // A fix may correct its own object's kind or name.
-  const targets = new Set(objects.filter(({ located }) => targetIds.has(located.summary.id)));
-  return approve(files, (await judgeObjects(objects, change, targets)).effects, policy);
-}
 
 /** The `givenUp` objects may leave the rendering. */
 export async function judgeObjects(

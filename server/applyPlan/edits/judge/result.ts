@@ -1,5 +1,5 @@
 /**
- * The judge of a whole result, in which `resolve`, the review and `fix` end. A quick fix is its trial of one choice.
+ * The judge of a whole result, in which `resolve`, the review and `fix` end. A quick fix is its trial of one choice or fix.
  *
  * Invariant: all edits, all commands and the apply are played together, and each choice in the result has kept its
  * promise there. A choice that does not is refused, and its field is open again. No force covers an open conflict.
@@ -11,9 +11,11 @@ import { mergeThreeWays } from "../../../../shared/ownership/prediction/history/
 import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Dispute, SimulationFailure } from "../../../checks/resolutions/public.ts";
-import type { Change } from "../../types/change.ts";
+import type { Change, EditPolicy } from "../../types/change.ts";
 import type { PlanOptions } from "../../types/planOptions.ts";
 import { noChange } from "../change.ts";
+import type { FixScope } from "../scope.ts";
+import { listScopeObjects } from "../scopePlan.ts";
 import type { Choice, UnitObject } from "../unitObjects.ts";
 import { type EarlierSteps, type Trial, tryChoices } from "./trial.ts";
 
@@ -58,21 +60,14 @@ interface PlayedChoices {
   readonly failures: ReadonlyMap<Choice, string>;
 }
 
-/**
- * Plays all choices at once, or else each half on top of those that have passed. A failed choice gets a second try,
- * since its value may be valid only with a later one.
- */
 async function playInTurn(
   objects: readonly UnitObject[],
   choices: readonly Choice[],
   earlier: Change,
 ): Promise<PlayedChoices> {
-  const failures = new Map<Choice, string>();
-  const stepsAtFailure = new Map<Choice, EarlierSteps>();
   let steps: EarlierSteps = earlier;
   let played: Trial | undefined;
 
-  /** Returns why the group cannot be added. */
   async function add(group: readonly Choice[]): Promise<string | undefined> {
     const trial = await tryChoices(objects, group, true, steps);
     if ("failure" in trial) return trial.failure;
@@ -81,26 +76,78 @@ async function playInTurn(
     return undefined;
   }
 
-  async function addInHalves(group: readonly Choice[]): Promise<void> {
-    const [first] = group;
-    const failure = first && (await add(group));
-    if (first === undefined || failure === undefined) return;
-    if (group.length > 1) {
-      const middle = Math.ceil(group.length / 2);
-      await addInHalves(group.slice(0, middle));
-      return addInHalves(group.slice(middle));
-    }
-    const rebased = played && rebaseChoice(first, played);
-    if (rebased !== undefined && (await add([rebased])) === undefined) return;
-    failures.set(first, failure);
-    stepsAtFailure.set(first, steps);
+  const failures = await addInHalves(choices, add, (choice) => played && rebaseChoice(choice, played));
+  return { steps, played, failures };
+}
+
+/** Edits without a choice: a quick fix, the safe fixes of a file, or removals that nobody contests. */
+type FixEdits = Pick<Change, "files" | "targetIds">;
+
+/** `scope.file` is the applied one. */
+export function tryFix(scope: FixScope, fix: FixEdits, fixPolicy: EditPolicy): Promise<Trial | SimulationFailure> {
+  // A quick fix is listed within a keystroke. In a plain manifest it stays in its object, where its rule has tried it.
+  const isTried = fix.files.length === 0 || (scope.build === undefined && fixPolicy === "quickFix");
+  const steps = { ...noChange, ...fix, fixPolicy, skipsOptionalCommands: true } as const;
+  return tryChoices(isTried ? [] : listScopeObjects(scope), [], false, steps);
+}
+
+/** Plays the fixes of several files together. `trial` is that of all that hold, and undefined if none does. */
+export async function judgeFixes<Fix extends FixEdits>(
+  scope: FixScope,
+  fixes: readonly Fix[],
+): Promise<{ readonly trial: Trial | undefined; readonly refusals: ReadonlyMap<Fix, string> }> {
+  let played: Trial | undefined;
+  const refusals = await addInHalves(fixes, async (group) => {
+    const parts: readonly FixEdits[] = [played?.steps ?? noChange, ...group];
+    const files = parts.flatMap((part) => part.files);
+    const targetIds = new Set(parts.flatMap((part) => [...part.targetIds]));
+    const trial = await tryFix(scope, { files, targetIds }, "unasked");
+    if ("failure" in trial) return trial.failure;
+    played = trial;
+    return undefined;
+  });
+  return { trial: played, refusals };
+}
+
+/**
+ * Adds all parts at once, or else each half on top of those that have passed. A failed part gets a second try, since it
+ * may be valid only with a later one. `add` returns why a group cannot be added, and `adapt` another form of a part.
+ */
+async function addInHalves<Part>(
+  parts: readonly Part[],
+  add: (group: readonly Part[]) => Promise<string | undefined>,
+  adapt?: (part: Part) => Part | undefined,
+): Promise<ReadonlyMap<Part, string>> {
+  const failures = new Map<Part, string>();
+  const passesAtFailure = new Map<Part, number>();
+  let passCount = 0;
+
+  async function addCounted(group: readonly Part[]): Promise<string | undefined> {
+    const failure = await add(group);
+    if (failure === undefined) passCount++;
+    return failure;
   }
 
-  await addInHalves(choices);
-  const retried = [...stepsAtFailure].flatMap(([choice, stepsThen]) => (stepsThen === steps ? [] : choice));
-  for (const choice of retried) failures.delete(choice);
-  await addInHalves(retried);
-  return { steps, played, failures };
+  async function addGroup(group: readonly Part[]): Promise<void> {
+    const [first] = group;
+    const failure = first && (await addCounted(group));
+    if (first === undefined || typeof failure !== "string") return;
+    if (group.length > 1) {
+      const middle = Math.ceil(group.length / 2);
+      await addGroup(group.slice(0, middle));
+      return addGroup(group.slice(middle));
+    }
+    const adapted = adapt?.(first);
+    if (adapted !== undefined && (await addCounted([adapted])) === undefined) return;
+    failures.set(first, failure);
+    passesAtFailure.set(first, passCount);
+  }
+
+  await addGroup(parts);
+  const retried = [...passesAtFailure].flatMap(([part, passesThen]) => (passesThen === passCount ? [] : [part]));
+  for (const part of retried) failures.delete(part);
+  await addGroup(retried);
+  return failures;
 }
 
 /**

@@ -46,7 +46,7 @@ import { adjustApplierForDeployer } from "../../../desiredState/deployers/public
 import { receiveSignals } from "../../../io/process/exitHandlers.ts";
 import { withDryRunFacts } from "../../analysis/dryRunFacts.ts";
 import { createFailedDryRunReport } from "../../queries/sendDryRun.ts";
-import type { Change } from "../../types/change.ts";
+import type { Change, EditPolicy } from "../../types/change.ts";
 import type { DryRunReport, PlannedObject } from "../../types/plannedObject.ts";
 import type { PlanOptions } from "../../types/planOptions.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
@@ -85,6 +85,8 @@ export interface EarlierSteps extends Change {
   readonly choices?: readonly WrittenChoice[];
   /** Leaves out the commands that the next apply does not need, for a caller that prints none of them. */
   readonly skipsOptionalCommands?: true;
+  /** Set if the edits are fixes, which nobody has chosen for a field. A fix may correct its target's kind or name. */
+  readonly fixPolicy?: EditPolicy;
 }
 
 /** Writes and approves the edit of one choice that has passed its trial together with others. */
@@ -113,15 +115,16 @@ export async function tryChoices(
   const choices = [...(earlier.choices ?? []), ...newEdits.choices];
   const edits = { ...newEdits, choices };
   const written = coversWholeApply || choices.length > 1 ? edits : await nameReachedObjects(edits, earlier.files);
-  const objects =
-    coversWholeApply || !choices.every(staysInObject) ? unitObjects : [...new Set(choices.map(({ object }) => object))];
-  const givenUp = new Set(
-    written.choices.flatMap(({ object, proposal }) => (proposal.leaving === "object" ? object : [])),
-  );
+  const isLocal = !coversWholeApply && earlier.fixPolicy === undefined && choices.every(staysInObject);
+  const objects = isLocal ? [...new Set(choices.map(({ object }) => object))] : unitObjects;
+  const givenUp = new Set([
+    ...written.choices.flatMap(({ object, proposal }) => (proposal.leaving === "object" ? object : [])),
+    ...(earlier.fixPolicy ? objects.filter(({ located }) => earlier.targetIds.has(located.summary.id)) : []),
+  ]);
   const targetIds = new Set([...earlier.targetIds, ...choices.map(({ object }) => object.located.summary.id)]);
   const edited = await judgeObjects(objects, { files: written.files, targetIds }, givenUp);
   const effects = [...written.choices.flatMap((choice) => choice.effects), ...edited.effects];
-  const approval = approve(written.files, effects, choices[0]?.policy ?? "chosen");
+  const approval = approve(written.files, effects, choices[0]?.policy ?? earlier.fixPolicy ?? "chosen");
   if ("failure" in approval) return approval;
   const { neededFlags } = edited;
   const allOptions = written.choices.flatMap(({ proposal }) => proposal.options ?? []);

@@ -15,8 +15,7 @@ import { hasFieldSetInFile } from "../../../desiredState/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { noChange } from "../../edits/change.ts";
 import { noEdits } from "../../edits/judge/approve.ts";
-import { approveFix } from "../../edits/judge/objects.ts";
-import { type JudgedResult, judgeChoices } from "../../edits/judge/result.ts";
+import { type JudgedResult, judgeChoices, tryFix } from "../../edits/judge/result.ts";
 import { hasRemainingCommands } from "../../edits/judge/trial.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { listScopeObjects } from "../../edits/scopePlan.ts";
@@ -268,10 +267,10 @@ export async function removeFields(
   // A request at the cursor is judged like a plain manifest's, so that it renders nothing.
   const build = options.skipsRendering ? undefined : scope.build;
   const change = { files, targetIds: listTargetIds(rows) };
-  const approval = await approveFix({ ...scope, build, file: build?.file ?? scope.file }, change, "quickFix");
-  if (!("failure" in approval)) return { ...removal, files: approval.files };
+  const trial = await tryFix({ ...scope, build, file: build?.file ?? scope.file }, change, "quickFix");
+  if (!("failure" in trial)) return { ...removal, files: trial.preview.files };
   const withdraw = (row: LocatedUnownedField): LocatedUnownedField =>
-    row.state === "ticked" ? { ...row, state: "unticked", reason: `${row.reason}; ${approval.failure}` } : row;
+    row.state === "ticked" ? { ...row, state: "unticked", reason: `${row.reason}; ${trial.failure}` } : row;
   return { ...removal, fields: rows.map(withdraw), files: noEdits };
 }
 

@@ -16,6 +16,7 @@ import { deletionLosesData } from "../../../checks/rules/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import { summarizeOutcome } from "../../analysis/objectOutcome.ts";
 import { createSingleFileUnit } from "../../builds/fileUnits.ts";
+import { noChange } from "../../edits/change.ts";
 import type { Trial } from "../../edits/judge/trial.ts";
 import { fetchPendingLiveObjects } from "../../edits/liveReads.ts";
 import type { FixScope } from "../../edits/scope.ts";
@@ -86,6 +87,14 @@ export async function describeVerdict(
       .map(({ plan }) => describePlan(subject, plan, options))
       .reduce((first, next) => (first.outcome === "succeeds" && next.outcome !== "succeeds" ? next : first))
   );
+}
+
+/** The verdict of `fix` for one plain file or rendered unit. Undefined if it edits nothing. */
+export async function describeRewrittenApply(scope: FixScope, trial: Trial): Promise<VerdictAfterEdits | undefined> {
+  if (trial.preview.files.length === 0) return undefined;
+  // `fix` prints no command and no option, so its verdict must not count on one.
+  const steps = { ...noChange, files: trial.preview.files };
+  return describeVerdict(scope, { siblings: [], name: scope.build?.name }, { steps, edited: trial.edited });
 }
 
 function mergeObstacles(parts: readonly Obstacles[]): Obstacles {
