@@ -49,8 +49,8 @@ function approveByEffects<Proposed extends Pick<PlanFix, "files">>(
 }
 
 /**
- * Joins the edits of several units. Where two change the same document differently, nothing has judged the result, so the
- * first wins. The other is `postponed` as a whole, because its edits were judged together.
+ * Joins the edits of several units. Where two change the same document differently, nothing has judged the result, so
+ * the first wins. The other is `postponed` as a whole, because its edits were judged together.
  */
 export function joinChanges<Part extends { readonly files: Approved }>(
   parts: readonly Part[],

@@ -1,5 +1,5 @@
 /**
- * The judge of a whole result, in which `resolve`, the review and `fix` end. A quick fix is its trial of one choice or fix.
+ * The judge of a whole result, in which `resolve`, the review and `fix` end. A quick fix is one trial of it.
  *
  * Invariant: all edits, all commands and the apply are played together, and each choice in the result has kept its
  * promise there. A choice that does not is refused, and its field is open again. No force covers an open conflict.
