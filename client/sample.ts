@@ -22,10 +22,19 @@ export function registerSample({ extensionUri, globalStorageUri }: vscode.Extens
     await Promise.allSettled([firstShowing]);
     if (isSampleOpen) return showSampleFile(sampleFolder);
     await vscode.workspace.fs.copy(vscode.Uri.joinPath(extensionUri, "examples"), sampleFolder, { overwrite: true });
-    await vscode.commands.executeCommand("vscode.openFolder", sampleFolder, {
-      forceNewWindow: vscode.workspace.workspaceFolders !== undefined,
-    });
+    const forceNewWindow = vscode.workspace.workspaceFolders !== undefined;
+    if (!forceNewWindow) await closeActiveWalkthrough();
+    await vscode.commands.executeCommand("vscode.openFolder", sampleFolder, { forceNewWindow });
   });
+}
+
+/**
+ * VS Code carries the active walkthrough of an empty window into the next one, and opens it there once it is idle. That
+ * may be after the sample, which it would then cover. A walkthrough's tab has no `input`.
+ */
+async function closeActiveWalkthrough(): Promise<void> {
+  const { activeTab } = vscode.window.tabGroups.activeTabGroup;
+  if (activeTab !== undefined && activeTab.input === undefined) await vscode.window.tabGroups.close(activeTab);
 }
 
 /** Opens the sample file on the left and the walkthrough on the right. The file gets the room that its lenses need. */

@@ -12,7 +12,8 @@ interface FakeUri {
   readonly fsPath: string;
 }
 
-const { env, executeCommand, handlers } = vi.hoisted(() => ({
+const { env, executeCommand, handlers, tabGroups } = vi.hoisted(() => ({
+  tabGroups: { activeTabGroup: { activeTab: { label: "Welcome", input: undefined } }, close: vi.fn() },
   env: { remoteName: undefined as string | undefined },
   executeCommand: vi.fn(),
   handlers: new Map<string, () => Promise<void>>(),
@@ -24,6 +25,7 @@ afterAll(() => void vi.resetModules());
 
 vi.mock("vscode", () => ({
   env,
+  window: { tabGroups },
   commands: { executeCommand, registerCommand: (name: string, run: () => Promise<void>) => handlers.set(name, run) },
   workspace: { workspaceFolders: undefined, fs: { copy: async () => undefined } },
   Uri: {
@@ -37,7 +39,7 @@ vi.mock("vscode", () => ({
 
 afterEach(() => vi.restoreAllMocks());
 
-test("the sample opens as a folder on disk, not as a virtual workspace", async () => {
+test("the sample opens as a folder on disk, not as a virtual workspace, and the walkthrough is closed first", async () => {
   const extensionUri = { scheme: "file", fsPath: "/extension" };
   registerSample({ extensionUri, globalStorageUri: { scheme: "vscode-userdata", fsPath: "/storage" } } as never);
   await handlers.get("fieldOwnership.openSample")?.();
@@ -46,6 +48,8 @@ test("the sample opens as a folder on disk, not as a virtual workspace", async (
     { scheme: "file", fsPath: "/storage/sample" },
     expect.anything(),
   );
+  expect(tabGroups.close).toHaveBeenCalledWith(tabGroups.activeTabGroup.activeTab);
+  expect(tabGroups.close).toHaveBeenCalledBefore(executeCommand);
 });
 
 const shop = { context: "shop", server: "https://shop.example.com", identity: "shop-identity" };
