@@ -4,6 +4,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
+import { repositoryIn } from "../../support/repository.ts";
 import { printLive, setUp } from "../../support/resolve.ts";
 
 const password = "planted-Pw-4711";
@@ -310,6 +311,30 @@ describe("a plain password in args, whose program is in command", () => {
       expect(stdout + stderr).not.toMatch(/swordfish|changeme/);
     },
   );
+
+  test("is not printed from the commit that was last applied", async () => {
+    const { root, text, run } = createProject();
+    const write = (name: string, content: string) => {
+      writeFileSync(path.join(root, name), content);
+      return name;
+    };
+    write("web.yaml", text.replace("changeme", "sesame"));
+    const live = JSON.parse(readFileSync(path.join(root, "live.json"), "utf8"));
+    for (const entry of live.metadata.managedFields)
+      entry.time = entry.manager === "ci" ? "2020-02-01T00:00:00Z" : "2020-03-01T00:00:00Z";
+    write("live.json", JSON.stringify(live));
+    repositoryIn({ root, write }, "2020-01-01T00:00:00Z");
+    write("web.yaml", text);
+    let output = "";
+    for (const line of [...reports, "resolve -o json"]) output += (await run(line)).stdout;
+    expect(output).toContain("judging by commit");
+    for (const line of ["check -o plan --verbose", "check -o json", "check -o markdown", "diff"]) {
+      const { stdout } = await cli(`${line} -f web.yaml --base HEAD`, { cwd: root });
+      expect(stdout).toContain("args");
+      output += stdout;
+    }
+    expect(output.split("\n").filter((line) => /sesame|changeme/.test(line))).toEqual([]);
+  });
 
   test("is written only if its field is named", async () => {
     const { run, read } = createProject();
