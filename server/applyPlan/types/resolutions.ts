@@ -164,4 +164,6 @@ export interface Recipe extends Preview {
   readonly hasOpenConflict: boolean;
   /** Set if the edits merge a change into a pinned text, which no field's choice asks for. */
   readonly mergesPatch?: true;
+  /** The other units that the edits change, or may. Listed only if the request verifies its result. */
+  readonly reachedUnitIds: readonly string[];
 }

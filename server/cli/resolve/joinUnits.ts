@@ -1,10 +1,12 @@
-/** Opens the choices of a unit again if its edits cannot be written together with those of an earlier one. */
+/** Joins the results of units, which are played apart, although one may edit a file that another reads. */
 
+import { isDeepStrictEqual } from "node:util";
 import { labelIntent } from "../../../shared/intents.ts";
 import { joinChanges } from "../../applyPlan/edits/public.ts";
-import type { Plan } from "../../applyPlan/types/public.ts";
+import type { Plan, Preview } from "../../applyPlan/types/public.ts";
 import type { PlanRun } from "../model.ts";
 
+/** Opens the choices of a unit again if its edits cannot be written together with those of an earlier one. */
 export function joinUnits(run: PlanRun): PlanRun {
   const parts = run.plans.flatMap((plan) => (plan.recipe ? { plan, files: plan.recipe.files } : []));
   const { postponed } = joinChanges(parts);
@@ -20,6 +22,23 @@ export function joinUnits(run: PlanRun): PlanRun {
     return reason === undefined ? plan : reopenChoices(plan, reason);
   });
   return { ...run, plans };
+}
+
+/** Lists the deployed units that are changed by another's edit, and were not played with it. It may cause a conflict. */
+export function listUnplayedUnits(plans: readonly Plan[]): readonly Plan[] {
+  const recipes = plans.flatMap(({ recipe }) => recipe ?? []);
+  return plans.filter(
+    (plan) =>
+      recipes.some(({ reachedUnitIds, files }) => reachedUnitIds.includes(plan.unit.id) && lacksEdit(plan, files)) &&
+      plan.objects.some(({ live }) => live?.state === "live"),
+  );
+}
+
+function lacksEdit({ texts, recipe }: Plan, files: Preview["files"]): boolean {
+  return files.some(({ path, edits }) => {
+    const played = recipe?.files.find((file) => file.path === path)?.edits ?? [];
+    return texts.files.includes(path) && edits.some((edit) => !played.some((one) => isDeepStrictEqual(one, edit)));
+  });
 }
 
 function reopenChoices<Opened extends Plan>(plan: Opened, reason: string): Opened {

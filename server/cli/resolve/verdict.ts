@@ -19,6 +19,7 @@ import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../appl
 import type { PlanRun } from "../model.ts";
 import type { DisputedField } from "./choices.ts";
 import { listDryRuns } from "./dryRuns.ts";
+import { listUnplayedUnits } from "./joinUnits.ts";
 import { findRemainingLoss } from "./remainingLoss.ts";
 
 export interface Verdict {
@@ -29,6 +30,8 @@ export interface Verdict {
   /** The warnings about another manager's field for which there are no resolutions. */
   readonly leftOutFields: readonly LeftOutField[];
   readonly notCheckedCount: number;
+  /** The units whose result is known only once the edits of another are written. */
+  readonly unplayedUnits: readonly Plan[];
   /** Whether the applies are known to succeed. An open choice need not fail them: it may be a silent overwrite. */
   readonly succeeds: boolean;
   /** Whether nothing is left to choose or to correct. The apply may still lose data. */
@@ -51,13 +54,16 @@ export function judgeResult(run: PlanRun, openFields: readonly DisputedField[]):
   const { counts, doubtCount } = getVerdict(plans);
   // Unknown deletions keep the result from being certain, but they cannot hide a contested field.
   const deletionGapCount = countDeletionGaps(plans);
-  const isAccepted = isComplete && otherErrorCount + refusedObjects.length === 0 && plans.every(isPlanAccepted);
+  const unplayedUnits = listUnplayedUnits(plans);
+  const obstacleCount = otherErrorCount + refusedObjects.length + unplayedUnits.length;
+  const isAccepted = isComplete && obstacleCount === 0 && plans.every(isPlanAccepted);
   const isDecided = isAccepted && doubtCount === deletionGapCount && openFields.length + leftOutFields.length === 0;
   return {
     otherErrorCount,
     refusedObjects,
     leftOutFields,
     notCheckedCount: counts.notChecked,
+    unplayedUnits,
     succeeds: isAccepted && doubtCount === 0,
     isDecided,
     isResolved: isDecided && !(run.failsOnLoss && findRemainingLoss(run)),

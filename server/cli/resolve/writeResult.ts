@@ -116,7 +116,17 @@ export function printNextSteps(
 /** An edit may change a field that another manager shares. That conflict has choices only once the edit is saved. */
 function needsAnotherRun({ plans }: PlanRun, { isBlocked, openFields, verdict }: CombinedResult): boolean {
   const isDecided = !isBlocked && openFields.length + verdict.otherErrorCount === 0;
-  return isDecided && plans.some(({ recipe }) => recipe?.hasOpenConflict && recipe.files.length > 0);
+  return isDecided && (causesConflict(plans) || verdict.unplayedUnits.length > 0);
+}
+
+function causesConflict(plans: PlanRun["plans"]): boolean {
+  return plans.some(({ recipe }) => recipe?.hasOpenConflict && recipe.files.length > 0);
+}
+
+function describeNextRun({ plans }: PlanRun, { verdict }: CombinedResult): string {
+  const unitNames = verdict.unplayedUnits.map(({ unit }) => unit.name);
+  const effect = causesConflict(plans) ? "cause another conflict" : `also change ${formatList(unitNames)}`;
+  return `Run resolve again before you apply, since the edits ${effect}`;
 }
 
 /**
@@ -175,9 +185,7 @@ function describeNextSteps(
   const remainingSteps = listRemainingSteps(preview, commandLines ?? []);
   const gitOpsSteps = namesApply ? listGitOpsSteps(run, fields, preview) : [];
   const shownSteps = remainingSteps.filter(({ kind }) => kind !== "apply" || (namesApply && gitOpsSteps.length === 0));
-  const lastSteps = runsAgain
-    ? ["Run resolve again before you apply, since the edits cause another conflict"]
-    : gitOpsSteps;
+  const lastSteps = runsAgain ? [describeNextRun(run, result)] : gitOpsSteps;
   const toLines = (text: string): StepLines => [text];
   return [...steps.map(toLines), ...shownSteps.map(describeStep), ...lastSteps.map(toLines)];
 }

@@ -110,7 +110,7 @@ export interface RenderedUnit {
   /** Returns the names of the other units that also use `file`, one of this unit's inputs. */
   listOtherUnitNamesUsing(file: string): readonly string[];
   /** Returns the other units that an edit of `file` may reach: its users, and those that a generator in it makes. */
-  listOtherUnitsUsing(file: string): readonly Pick<RenderedUnit, "name" | "renderEdited">[];
+  listOtherUnitsUsing(file: string): readonly (Pick<RenderedUnit, "name" | "renderEdited"> & { readonly id: string })[];
   /**
    * Whether `file` is also included by an overlay that no deployer applies. Such an overlay is not listed as a unit of
    * a file that a deployer applies.

@@ -131,6 +131,7 @@ export function createUnitRenderer(
       listOtherUnitNamesUsing: (file) => [...new Set(findOtherUnitsUsing(unit, file).map(({ name }) => name))],
       listOtherUnitsUsing: (file) =>
         [...findOtherUnitsUsing(unit, file), ...findGeneratedSiblings(unit, file)].map((other) => ({
+          id: other.unit.id,
           name: other.name,
           renderEdited: (edits) => renderEdited(other.unit, context, edits),
         })),

@@ -35,6 +35,27 @@ interface Reach {
   readonly untriedUnitNames: readonly string[];
 }
 
+interface OtherUnit {
+  readonly id: string;
+  readonly name: string;
+  /** Undefined if the unit was not rendered. */
+  readonly changedNames: readonly string[] | undefined;
+}
+
+/** Lists the IDs of the other units whose objects the edits of these choices change, or may change. */
+export async function listReachedUnits(
+  choices: readonly WrittenChoice[],
+  files: readonly FileEdits[],
+): Promise<readonly string[]> {
+  const choice = choices.find(({ editText }) => editText !== undefined);
+  const unit = choice && (await findUnitToEdit(choice.object.scope, choice.dispute.snapshot));
+  if (choice === undefined || unit === undefined) return [];
+  const after = listEditedTexts(files);
+  const texts = addUnsavedTexts(choice, unit, { before: new Map(), after, editedPaths: [...after.keys()] });
+  const others = await compareOtherUnits(unit, texts);
+  return others.filter(({ changedNames }) => changedNames?.length !== 0).map(({ id }) => id);
+}
+
 /** Adds the reached objects to the description and the effects of a single choice. */
 export async function nameReachedObjects(
   written: WrittenChoices,
@@ -62,27 +83,33 @@ async function findReach(choice: WrittenChoice, texts: TextsAround): Promise<Rea
   const { snapshot } = choice.dispute;
   const unit = await findUnitToEdit(scope, snapshot);
   if (unit === undefined) return { objectNames: [], untriedUnitNames: [] };
-  const unsaved = collectUnrenderedTexts(scope.context, unit);
-  const allTexts: TextsAround = {
-    ...texts,
-    before: new Map([...unsaved, ...texts.before]),
-    after: new Map([...unsaved, ...texts.after]),
-  };
+  const allTexts = addUnsavedTexts(choice, unit, texts);
   // An edit of a plain manifest stays in its document, and a value or chart edit has named its side effects already.
   const isOwnUnitKnown =
     (scope.build === undefined && texts.editedPaths.every((path) => path === getPlanFileName(scope.file))) ||
     ((choice.proposal.writes ?? unit.release) !== undefined && hasHazard(choice.effects, "otherUnits", "otherFields"));
-  const objectNames = isOwnUnitKnown
-    ? []
-    : [...((await listChangedObjects(unit, allTexts, snapshot.object.value)) ?? [])];
-  const untriedUnitNames: string[] = [];
+  const ownNames = isOwnUnitKnown ? [] : ((await listChangedObjects(unit, allTexts, snapshot.object.value)) ?? []);
+  const others = await compareOtherUnits(unit, allTexts);
+  const otherNames = others.flatMap(({ name, changedNames = [] }) => changedNames.map((one) => `${one} of ${name}`));
+  return {
+    objectNames: [...ownNames, ...otherNames],
+    untriedUnitNames: others.filter(({ changedNames }) => changedNames === undefined).map(({ name }) => name),
+  };
+}
+
+function addUnsavedTexts({ object }: WrittenChoice, unit: RenderedUnit, texts: TextsAround): TextsAround {
+  const unsaved = collectUnrenderedTexts(object.scope.context, unit);
+  return { ...texts, before: new Map([...unsaved, ...texts.before]), after: new Map([...unsaved, ...texts.after]) };
+}
+
+async function compareOtherUnits(unit: RenderedUnit, texts: TextsAround): Promise<readonly OtherUnit[]> {
   const users = texts.editedPaths.flatMap((path) => unit.listOtherUnitsUsing(path));
+  const others: OtherUnit[] = [];
   for (const [index, other] of [...new Map(users.map((user) => [user.name, user])).values()].entries()) {
-    const changed = index < maxOtherUnits ? await listChangedObjects(other, allTexts) : undefined;
-    if (changed === undefined) untriedUnitNames.push(other.name);
-    else objectNames.push(...changed.map((name) => `${name} of ${other.name}`));
+    const changedNames = index < maxOtherUnits ? await listChangedObjects(other, texts) : undefined;
+    others.push({ id: other.id, name: other.name, changedNames });
   }
-  return { objectNames, untriedUnitNames };
+  return others;
 }
 
 /** Names the objects that the edits reach in one unit, except `ownObject`. Undefined if the unit does not render. */

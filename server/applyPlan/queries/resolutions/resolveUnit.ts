@@ -2,6 +2,7 @@ import type { Intent } from "../../../../shared/intents.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { applyFails } from "../../../checks/rules/public.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
+import { listReachedUnits } from "../../edits/judge/reach.ts";
 import { judgeChoices } from "../../edits/judge/result.ts";
 import { hasRemainingCommands, type Trial } from "../../edits/judge/trial.ts";
 import type { Choice, PlannedScope, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
@@ -53,6 +54,8 @@ export async function resolveUnit(
     resolved.map((one) => [one.target.finding, (result ? followRefusal(one, result) : one).finding]),
   );
   const trial = result === undefined || "failure" in result.trial ? undefined : result.trial;
+  const reachedUnitIds =
+    trial && request.verifiesResult ? await listReachedUnits(trial.choices, trial.preview.files) : [];
   return {
     complete(object) {
       const verified = trial?.dryRuns.get(object);
@@ -66,7 +69,7 @@ export async function resolveUnit(
         });
       return { ...object, findings, ...(verified && { verified }) };
     },
-    recipe: trial && toRecipe(objects, trial, request.commandFolder, merges !== undefined),
+    recipe: trial && { ...toRecipe(objects, trial, request.commandFolder, merges !== undefined), reachedUnitIds },
   };
 }
 
@@ -126,7 +129,7 @@ function toRecipe(
   trial: Trial,
   commandFolder: string | undefined,
   mergesPatch: boolean,
-): Recipe {
+): Omit<Recipe, "reachedUnitIds"> {
   const { isAccepted, hasOpenConflict } = trial;
   const recipe = { ...shortenCommands(objects, trial, commandFolder), isAccepted, hasOpenConflict };
   return mergesPatch
