@@ -75,11 +75,7 @@ function joinFileEdits(first: FileEdits | undefined, second: FileEdits): FileEdi
 }
 
 function listEditedDocuments({ text, edits }: FileEdits): readonly Range[] {
-  let end = 0;
-  const documents = splitDocuments(text).map(({ text: { length } }) => {
-    end += length;
-    return { start: end - length, end };
-  });
+  const documents = splitDocuments(text).map(({ start, text: { length } }) => ({ start, end: start + length }));
   const ranges = edits.map(({ range }) => range);
   return [...ranges, ...documents.filter((document) => ranges.some((range) => rangesTouch(document, range)))];
 }
