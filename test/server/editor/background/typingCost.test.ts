@@ -61,6 +61,10 @@ test("a keystroke and the plan that follows it parse and analyze an object with 
     await workspace.viewWith("shop/web0");
   }
   await type();
+  // The field's choices are tried once, after a pause or on request. A pause could end during a counted keystroke.
+  const uri = workspace.uriOf("all.yaml");
+  for (const diagnostic of await workspace.editor.diagnostics(uri))
+    await workspace.editor.fixes(uri, diagnostic.range, [diagnostic]);
   await type();
   expect(await countCalls("parseDocumentTrees", type)).toBe(1);
   expect(await countCalls("analyzeDocument", type)).toBe(1);
