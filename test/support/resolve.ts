@@ -22,14 +22,15 @@ interface Workspace {
   run(line: string, ask?: Ask): ReturnType<typeof cli>;
   runJson(line: string): Promise<ReturnType<typeof JSON.parse>>;
   read(): string;
+  write(name: string, text: string): string;
 }
 
 export function setUp(manifest: string, liveText: string): Workspace {
   const { text } = readFixture(`//- manifest\n${manifest}`);
-  const { root } = folderWith({ "web.yaml": text, "live.json": printLive(manifest, liveText) });
+  const { root, write } = folderWith({ "web.yaml": text, "live.json": printLive(manifest, liveText) });
   const run = (line: string, ask?: Ask) => cli(`${line} ${inputs}`, { cwd: root, ask });
   const runJson = async (line: string) => JSON.parse((await run(`${line} -o json`)).stdout);
-  return { root, text, run, runJson, read: () => readFileSync(path.join(root, "web.yaml"), "utf8") };
+  return { root, text, write, run, runJson, read: () => readFileSync(path.join(root, "web.yaml"), "utf8") };
 }
 
 export const manifest = `kind: Deployment

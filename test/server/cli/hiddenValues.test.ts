@@ -313,11 +313,7 @@ describe("a plain password in args, whose program is in command", () => {
   );
 
   test("is not printed from the commit that was last applied", async () => {
-    const { root, text, run } = createProject();
-    const write = (name: string, content: string) => {
-      writeFileSync(path.join(root, name), content);
-      return name;
-    };
+    const { root, text, write, run } = createProject();
     write("web.yaml", text.replace("changeme", "sesame"));
     const live = JSON.parse(readFileSync(path.join(root, "live.json"), "utf8"));
     for (const entry of live.metadata.managedFields)
