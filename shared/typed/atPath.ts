@@ -90,7 +90,7 @@ export function getChildValue(value: Value, element: PathElement, type: SchemaTy
 }
 
 /** The items of a list that have this key. There are several if the list has duplicates. */
-export function listItemsWithKey(
+function listItemsWithKey(
   value: Value | undefined,
   element: PathElement,
   type: SchemaType | undefined,
@@ -104,6 +104,17 @@ export function listItemsWithKey(
     const itemElement = identities[index]?.element;
     return itemElement !== undefined && comparePathElements(itemElement, element) === 0;
   });
+}
+
+/** Every value at a path. A list that repeats the key at the path's end has several, and `valueAtPath` is the first. */
+export function listCopiesAtPath(root: Value | undefined, path: FieldPath, rootType: SchemaType): readonly Value[] {
+  const element = path.at(-1);
+  if (element?.kind !== "key" && element?.kind !== "value") {
+    const value = valueAtPath(root, path, rootType);
+    return value === undefined ? [] : [value];
+  }
+  const listPath = path.slice(0, -1);
+  return listItemsWithKey(valueAtPath(root, listPath, rootType), element, typeAtPath(rootType, listPath));
 }
 
 /** `serializePathElement` with a cache for list items, each of which is looked up in several versions of its object. */

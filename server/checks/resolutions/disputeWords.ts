@@ -123,8 +123,10 @@ function formatRuns(hunks: readonly Hunk[]): string {
 
 function formatItems(dispute: Dispute): Pick<DisputeWords, "lostItems" | "itemEffects" | "mergedItems"> {
   const { snapshot, field, authorship } = dispute;
+  const noItems = { lostItems: undefined, itemEffects: "", mergedItems: undefined };
+  if (field.hasCopies) return { ...noItems, itemEffects: ", which deletes the duplicate" };
   const changes = attributeCollectionChanges(snapshot, field);
-  if (changes === undefined) return { lostItems: undefined, itemEffects: "", mergedItems: undefined };
+  if (changes === undefined) return noItems;
   const { lacks, addedNames, nestedItems, noun } = changes;
   const [lostName] = lacks;
   const lostItems =

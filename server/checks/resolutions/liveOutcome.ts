@@ -15,7 +15,8 @@ export interface LiveOutcome {
 }
 
 export function findLiveOutcome(dispute: Dispute, proposal: Proposal): LiveOutcome {
-  return { kind: findOutcomeKind(dispute, proposal), noun: nameValue(dispute.field.live) };
+  const { field } = dispute;
+  return { kind: findOutcomeKind(dispute, proposal), noun: field.hasCopies ? "list" : nameValue(field.live) };
 }
 
 function findOutcomeKind(dispute: Dispute, { intent, resetsOnce }: Proposal): LiveOutcome["kind"] {

@@ -15,6 +15,7 @@ import type { Dispute } from "./model.ts";
 export function describeOverwrite(dispute: Dispute, name: string): string {
   const { snapshot, field, authorship } = dispute;
   const { lostItems, lines } = getDisputeWords(dispute);
+  if (field.hasCopies) return `loses the duplicate of ${name}`;
   const back = authorship.changedBy === "them" ? " back" : "";
   if (authorship.changedBy === "me" && lostItems === undefined) return `gets your ${name}`;
   if (field.live === undefined) return `gets ${name}${back}`;

@@ -32,6 +32,8 @@ export function planRestoration(dispute: Dispute): AdvisedCommand | undefined {
   const { type } = snapshot.kind;
   const isDeleted = kind === "extra" && leftovers.every(({ outcome }) => outcome !== "stays");
   if (!(isDeleted || kind === "conflict" || kind === "overwrite") || possibleSnapshots !== undefined) return undefined;
+  // The patch would replace the one item that the apply leaves, instead of adding the copy.
+  if (dispute.field.hasCopies) return undefined;
   if (findLiveOutcome(dispute, { intent: "keep-mine" }).kind !== "lost") return undefined;
   if (isSimulated(live) || (policy !== undefined && !policy.isCommand)) return undefined;
   const copies = dropsOwnEdit(dispute, "take-theirs", false) ? [] : listProposals(dispute, "take-theirs");

@@ -42,7 +42,7 @@ import {
 } from "../../../shared/ownership/prediction/predict.ts";
 import { findMistypedPlaceholders } from "../../../shared/ownership/prediction/schemaProblems.ts";
 import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
-import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { listCopiesAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { willBeWrittenBack } from "../rules/advice/filledFields.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
@@ -126,7 +126,9 @@ export function withLiveValues(snapshot: Snapshot, paths: readonly FieldPath[]):
   const { object, kind } = snapshot;
   let value = object.value;
   for (const path of paths) {
-    const live = valueAtPath(getUpToDateLiveObject(snapshot.live), path, kind.type);
+    const copies = listCopiesAtPath(getUpToDateLiveObject(snapshot.live), path, kind.type);
+    // A server-side apply cannot send an item twice, so it leaves the copies alone only by omitting them.
+    const live = copies.length === 1 ? copies[0] : undefined;
     const { added, removed } = findReplacement(snapshot, path) ?? {
       added: live === undefined ? [] : [{ path, value: live }],
       removed: live === undefined ? [path] : [],
@@ -148,15 +150,14 @@ export const predictResolvedState: (snapshot: Snapshot) => ObjectState | undefin
 
 /** Holds the result against the choice's promise. The edits of other choices may have changed its field since. */
 function reachesIntent(
-  { kind, field, leftovers }: Dispute,
+  { snapshot, kind, field, leftovers }: Dispute,
   proposal: Proposal,
   applied: Snapshot,
   objectAfter: Value,
 ): boolean {
   const hasValue = (path: FieldPath, value: Value | undefined): boolean => {
-    const stored = valueAtPath(objectAfter, path, applied.kind.type);
-    if (stored === undefined || value === undefined) return stored === value;
-    return isStoredAs(applied, path, value, stored);
+    const copies = listCopiesAtPath(objectAfter, path, applied.kind.type);
+    return value === undefined ? copies.length === 0 : copies.some((copy) => isStoredAs(applied, path, value, copy));
   };
   if (kind === "changed-key" && proposal.intent === "take-theirs") {
     const items = listAt(valueAtPath(objectAfter, field.path.slice(0, -1), applied.kind.type));
@@ -170,6 +171,8 @@ function reachesIntent(
   // A chart may print the wanted value in another order or layout. The search for its edit has compared the texts.
   const isWanted = (wanted: Value | undefined, value: Value | undefined): boolean =>
     proposal.movesFlags === true && (!isList(wanted) || (isList(value) && haveSameItems(wanted, value)));
+  const keepsTheirs = proposal.intent === "leave" || proposal.intent === "take-theirs" || proposal.intent === "merge";
+  if (keepsTheirs && theirFields.some(({ path }) => losesCopy(snapshot, path, objectAfter))) return false;
   if (proposal.intent === "leave" || proposal.intent === "take-theirs")
     return (
       proposal.resetsOnce === true ||
@@ -190,6 +193,16 @@ function reachesIntent(
   return (
     !hasValue(field.path, field.live) || !isTruthy(field.live) || hasValue(field.path, merged?.value ?? field.sent)
   );
+}
+
+/** Whether the live object repeats a list item at or above `path`, and fewer copies of it remain. */
+function losesCopy({ live, kind }: Snapshot, path: FieldPath, objectAfter: Value): boolean {
+  return path.some((_, depth) => {
+    const count = (object: Value | undefined): number =>
+      listCopiesAtPath(object, path.slice(0, depth + 1), kind.type).length;
+    const liveCount = count(getUpToDateLiveObject(live));
+    return liveCount > 1 && count(objectAfter) < liveCount;
+  });
 }
 
 function haveSameItems(list: ValueList, other: ValueList): boolean {

@@ -16,12 +16,13 @@ import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../../fi
 import { printPath } from "../../fieldpath/printPath.ts";
 import { emptySet, fieldSetFromPaths, iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
+import { pairItems } from "../../hunks/pairItems.ts";
 import { toKeyPath } from "../../manifest/keyPaths.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { withValueAtKeyPath } from "../../manifest/setValue.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
-import { valueAtPath } from "../../typed/atPath.ts";
+import { listCopiesAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { compare } from "../../typed/compare.ts";
 import { removeItems } from "../../typed/remove.ts";
 import { groupBy, memoize } from "../../util/collections.ts";
@@ -74,6 +75,8 @@ export interface FieldConflict {
   readonly managers: readonly ManagedFieldsEntry[];
   readonly live: Value | undefined;
   readonly sent: Value | undefined;
+  /** Set if the live list has several items with this key, which force replaces by one. `live` is one that goes. */
+  readonly hasCopies?: true;
   readonly certainty: PredictionCertainty;
 }
 
@@ -419,9 +422,12 @@ function buildConflict(
 ): FieldConflict | undefined {
   const { kind, live } = snapshot;
   const sentValue = valueAtPath(getNormalizedSentObject(snapshot), path, kind.type);
-  const liveValue = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
-  if (maySendLiveValue(snapshot, path, liveValue, managers)) return undefined;
-  const conflict = { path, managers, live: liveValue, sent: sentValue };
+  const liveCopies = live.state === "live" ? listCopiesAtPath(live.live.object, path, kind.type) : [];
+  const hasCopies = liveCopies.length > 1;
+  const ownIndex = hasCopies ? pairItems([sentValue ?? null], liveCopies).get(0) : undefined;
+  const liveValue = liveCopies.findLast((_, index) => index !== ownIndex);
+  if (!hasCopies && maySendLiveValue(snapshot, path, liveValue, managers)) return undefined;
+  const conflict = { path, managers, live: liveValue, sent: sentValue, ...(hasCopies && { hasCopies }) };
   if (kind.schemaSource !== "deduced") return { ...conflict, certainty: { kind: "certain" } };
   // Without a schema, list merging and status resets are unknown. Only ownership of a scalar in plain maps is reliable.
   const dependsOnSchema = path.some((element) => element.kind !== "field") || isAtOrBelow(path, fieldPath("status"));

@@ -17,8 +17,8 @@ import { formatShortFieldPath, formatShortValue } from "../../../../shared/owner
 import { truncateStart } from "../../../../shared/util/text.ts";
 
 /** Such as "changes replicas from 5 to 3", or "changes backends: removes canary; stable.weight from 90 to 100". */
-export function describeDifference({ path, before, after }: DifferingField): string {
-  const name = nameField(path);
+export function describeDifference({ path, before, after, isExtraCopy }: DifferingField): string {
+  const name = isExtraCopy ? `a duplicate of ${nameField(path)}` : nameField(path);
   // Never show the value of the last-applied annotation, which is a whole manifest.
   const showsValues = !equalPaths(path, lastAppliedPath);
   const describeValue = (value: Value | undefined): string => {

@@ -1,4 +1,4 @@
-import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { findFirstDifference } from "../../../../shared/ownership/model/compareValues.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -9,7 +9,7 @@ import {
   qualifyBySchema,
 } from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
-import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { listCopiesAtPath, typeAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -68,18 +68,12 @@ function describeDuplicateItemDamage(
   path: FieldPath,
   patchedObject: Value,
 ): string | undefined {
-  const listPath = path.slice(0, -1);
-  const listType = typeAtPath(kind.type, listPath);
-  const listItemsWithKey = (root: Value | undefined) =>
-    listValueChildren(valueAtPath(root, listPath, kind.type), listType).filter(({ element }) =>
-      equalPaths([...listPath, element], path),
-    );
-  const manifestItems = listItemsWithKey(object.value);
-  const patchedItems = listItemsWithKey(patchedObject);
+  const itemType = typeAtPath(kind.type, path);
+  const manifestItems = listCopiesAtPath(object.value, path, kind.type);
+  const patchedItems = listCopiesAtPath(patchedObject, path, kind.type);
   if (patchedItems.length < manifestItems.length) return "lose one of two equal items";
   const areItemsMixedUp = manifestItems.some(
-    ({ value, type: itemType }, index) =>
-      itemType && findFirstDifference(path, value, patchedItems[index]?.value ?? null, itemType),
+    (item, index) => itemType && findFirstDifference(path, item, patchedItems[index] ?? null, itemType),
   );
   return areItemsMixedUp ? "mix up two equal items" : undefined;
 }

@@ -11,7 +11,7 @@ import {
 import { findPatchMergeKey } from "../../../../shared/ownership/prediction/threeWayDiff/lostByPatch.ts";
 import { findRowsOf, listDiffRows } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
-import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { findExistingPathPrefix, listCopiesAtPath } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import type { Rule } from "../rule.ts";
 
@@ -84,12 +84,7 @@ function describeLiveDuplicate(snapshot: Snapshot, itemPath: FieldPath): string 
 }
 
 export function countLiveCopies({ live, kind }: Snapshot, itemPath: FieldPath): number {
-  const listPath = itemPath.slice(0, -1);
-  const items = listValueChildren(
-    valueAtPath(getUpToDateLiveObject(live), listPath, kind.type),
-    typeAtPath(kind.type, listPath),
-  );
-  return items.filter(({ element }) => equalPaths([...listPath, element], itemPath)).length;
+  return listCopiesAtPath(getUpToDateLiveObject(live), itemPath, kind.type).length;
 }
 
 /** Explains the patch merge key, such as "kubectl apply tells ports apart by number alone". */

@@ -65,6 +65,7 @@ const messages = {
 
   unrecordedValue: ({ field, what }) => `no field manager is recorded for ${field}, whose live value is ${what}`,
   unrecordedField: ({ field }) => `no field manager is recorded for ${field}`,
+  hasCopies: ({ owner, owns, field }) => `the live list repeats ${field}, and ${owner} ${owns} the copies`,
   filledIn: ({ owner, field }) => `${owner} fills in ${field}`,
   zeroValue: ({ owner, owns, field, what }) =>
     `${owner} ${owns} ${field}, and ${what} is stored as nothing and looks changed`,
@@ -113,6 +114,7 @@ export function describeConflict(
     atomic: isList(live) ? "an atomic list" : "an atomic map",
     what: "",
   };
+  if (conflict.hasCopies) return { detail: messages.hasCopies(words) };
   if (isFilledByClusterIfOmitted(snapshot, path, managers)) return { detail: messages.filledIn(words) };
   // For many fields the API server does not store a Go zero value (`0`, `false`, `""`). Sending one then looks like a
   // change on every apply.

@@ -1,6 +1,6 @@
 /** Reduces an object's three-way diff to the rows that a plan shows, which outlive the snapshot. */
 
-import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, listAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { printContent } from "../../../../shared/hunks/pairItems.ts";
 import { differsOnlyInNotation, findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
@@ -16,7 +16,11 @@ import {
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { findFieldBase, mayHaveBeenApplied } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
-import { predict, predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
+import {
+  type FieldConflict,
+  predict,
+  predictObjectAfterApply,
+} from "../../../../shared/ownership/prediction/predict.ts";
 import {
   dependsOnUnknownValue,
   isLeftToLaterCopy,
@@ -28,12 +32,13 @@ import {
   listDiffRows,
   predictStoredResult,
 } from "../../../../shared/ownership/prediction/threeWayDiff/rows.ts";
+import { toStoredObject } from "../../../../shared/ownership/prediction/threeWayDiff/storedForm.ts";
 import { getsNewValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { describeNestedNotation } from "../../../../shared/ownership/wording/changeText.ts";
 import { containerListNames, findContainerIndex } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
-import { identifyPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { identifyPath, listCopiesAtPath, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { isDeclaredElsewhere, leavesOwnItems, needsWholeFile, rateRow } from "./severity.ts";
 
@@ -71,16 +76,39 @@ export interface PlanRow extends DifferingField {
 export function listPlanRows(snapshot: Snapshot): readonly PlanRow[] | undefined {
   const liveObject = getUpToDateLiveObject(snapshot.live);
   if (liveObject === undefined || predictObjectAfterApply(snapshot) === undefined) return undefined;
-  const rowsByEffect = groupBy(listDiffRows(snapshot), (row) => findEffect(snapshot, row));
-  const rows = [...rowsByEffect].flatMap(([effect, group]) =>
-    effect === undefined ? [] : joinRows(snapshot, group).flatMap((field) => toPlanRows(snapshot, field, effect)),
+  const repeatedItems = predict(snapshot).conflicts.filter(({ hasCopies }) => hasCopies);
+  const diffRows = listDiffRows(snapshot).filter(
+    (row) => !repeatedItems.some(({ path }) => isAtOrBelow(row.path, path)),
   );
+  const rows = [
+    ...repeatedItems.flatMap((conflict) => listRowsOfCopies(snapshot, conflict)),
+    ...[...groupBy(diffRows, (row) => findEffect(snapshot, row))].flatMap(([effect, group]) =>
+      effect === undefined ? [] : joinRows(snapshot, group).flatMap((field) => toPlanRows(snapshot, field, effect)),
+    ),
+  ];
   const whole = { path: [], before: liveObject, after: predictStoredResult(snapshot) };
   const { type } = snapshot.kind;
   const orderRows = listReorderedLists(whole, type).map(({ path }) => createSummaryRow(path, "new order"));
   return [...withoutRepeatedRows(rows), ...orderRows].map((row) => ({
     ...row,
     ...markOtherContainers([whole.before, whole.after], row.path, type),
+  }));
+}
+
+/** The three-way diff pairs the copies of an item by position, which would show the one that stays as the one that goes. */
+function listRowsOfCopies(snapshot: Snapshot, { path, managers }: FieldConflict): readonly PlanRow[] {
+  const { type } = snapshot.kind;
+  const liveObject = getUpToDateLiveObject(snapshot.live) ?? null;
+  const [before, after] = [toStoredObject(snapshot, liveObject, liveObject), predictStoredResult(snapshot)].map(
+    (object) => listCopiesAtPath(object, path, type),
+  );
+  const listPath = path.slice(0, -1);
+  const differences = splitDifference({ path: listPath, before, after }, typeAtPath(type, listPath), () => true);
+  return Array.from(differences, (difference) => ({
+    ...difference,
+    effect: "conflicts",
+    managers: [...new Set(managers.map(({ manager }) => manager))],
+    author: formatOwnerNames(snapshot, managers),
   }));
 }
 

@@ -4,7 +4,7 @@ import { equalValues } from "../../../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { isCollection, type Value } from "../../../fieldpath/value.ts";
 import type { SchemaType } from "../../../schema/model.ts";
-import { listItemsWithKey, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
+import { listCopiesAtPath, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
 import type { LiveObject } from "../../model/snapshot.ts";
 import { findAtomicAncestor, findFieldOwners, isAtomicCollection } from "../owners.ts";
 import { findRevisionKind, type Rollout } from "./rollouts.ts";
@@ -64,11 +64,9 @@ export function findLastChange(
 
 /** A path does not tell which of two items with one key it means, as of a variable that `env` has twice. */
 function hasDuplicateKey(object: Value, path: FieldPath, type: SchemaType): boolean {
-  return path.some((element, depth) => {
-    if (element.kind !== "key") return false;
-    const listPath = path.slice(0, depth);
-    return listItemsWithKey(valueAtPath(object, listPath, type), element, typeAtPath(type, listPath)).length > 1;
-  });
+  return path.some(
+    (element, depth) => element.kind === "key" && listCopiesAtPath(object, path.slice(0, depth + 1), type).length > 1,
+  );
 }
 
 /**

@@ -18,9 +18,8 @@ import {
   getChildType,
   getElementId,
   identifyPath,
-  listItemsWithKey,
+  listCopiesAtPath,
   listValueChildren,
-  typeAtPath,
   valueAtPath,
 } from "../../../typed/atPath.ts";
 import { groupBy, groupByEachKey, memoize } from "../../../util/collections.ts";
@@ -227,10 +226,7 @@ export function readRowValue(
   object: Value,
   { path, ordinal }: Pick<DiffRow, "path" | "ordinal">,
 ): Value | undefined {
-  const element = path.at(-1);
-  if (ordinal === 0 || element === undefined) return valueAtPath(object, path, kind.type) ?? undefined;
-  const listPath = path.slice(0, -1);
-  return listItemsWithKey(valueAtPath(object, listPath, kind.type), element, typeAtPath(kind.type, listPath))[ordinal];
+  return listCopiesAtPath(object, path, kind.type)[ordinal] ?? undefined;
 }
 
 function sortByPath(rows: readonly DiffRow[]): readonly DiffRow[] {
