@@ -36,3 +36,24 @@ export function withDigest(text: string, source: OverriddenSource, digest: strin
 export function withoutOverrideComments(text: string): string {
   return text.replace(/^ *# (?:Keeps a change|Digest of the base's own value:) .*\r?\n/gm, "");
 }
+
+/** What a chart value hides: the same key in an earlier values file, or what an empty one falls back to. */
+export type HiddenSource = "the default" | "appVersion";
+
+export interface OverrideMark {
+  readonly source: HiddenSource;
+  readonly digest: string;
+}
+
+const markPattern = /# Keeps a live change\. Digest of (the default|appVersion): ([\da-f]{8})(?=\r?$)/m;
+
+/** The comment at the end of a chart value's line, where it goes if the line is deleted. */
+export function composeOverrideMark({ source, digest }: OverrideMark): string {
+  return `# Keeps a live change. Digest of ${source}: ${digest}`;
+}
+
+/** The first such comment in a text. */
+export function findOverrideMark(text: string): OverrideMark | undefined {
+  const [, source, digest] = markPattern.exec(text) ?? [];
+  return digest === undefined ? undefined : { source: source as HiddenSource, digest };
+}

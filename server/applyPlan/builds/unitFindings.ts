@@ -10,6 +10,7 @@ import type { UnitBuild } from "./builds.ts";
 import { withClusterProblems } from "./clusterProblems.ts";
 import { listMovedIgnoreRules } from "./patches/movedIgnoreRules.ts";
 import { listStalePatches } from "./patches/stalePatches.ts";
+import { listStaleValues } from "./patches/valueOverrides.ts";
 import { runPreflight } from "./preflight.ts";
 import { listHookFindings } from "./releaseHooks.ts";
 
@@ -32,6 +33,7 @@ const unitChecks: readonly UnitCheck[] = [
   runPreflight,
   listHookFindings,
   listStalePatches,
+  listStaleValues,
   listMovedIgnoreRules,
 ];
 

@@ -64,7 +64,13 @@ export {
 export { readConfiguredOptions } from "./helm/configuredFlags.ts";
 export { createReleaseUnit, describeOnlyRelease, findChartFile } from "./helm/discovery.ts";
 export { type RunningHook, readRunningHook } from "./helm/hooks.ts";
-export { digestChartValues, hasUntestedPosition, readPatchEffect, readPointer } from "./helm/patchEntries.ts";
+export {
+  digestChartValues,
+  digestValues,
+  hasUntestedPosition,
+  readPatchEffect,
+  readPointer,
+} from "./helm/patchEntries.ts";
 export { helmfileDiscovery } from "./helmfile/discovery.ts";
 export { findDeployersHelm } from "./helmMajor.ts";
 export { dropIgnoreEntry, holdsPosition, readIgnoring, selectsByPosition } from "./ignoreEntries.ts";

@@ -41,6 +41,7 @@ export {
   locateWholeFile,
   parseDocumentsIfValid,
   parseIfValid,
+  parseInlineDocuments,
   parseLocatedDocuments,
   type ValueLocation,
 } from "./locatedValues.ts";

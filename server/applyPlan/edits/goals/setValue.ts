@@ -29,6 +29,7 @@ import { dependsOnOrder } from "../strategies/mergePatch.ts";
 import { strategies } from "../strategies/strategies.ts";
 import { findOwnTemplate } from "../strategies/templateLine.ts";
 import { haveSameStructure } from "../strategies/textStructure.ts";
+import { markValueOverrides } from "../strategies/valueMarks.ts";
 import { listValuesLocations } from "../strategies/valuesLocation.ts";
 import type { PendingChange } from "./fieldChange.ts";
 
@@ -73,9 +74,11 @@ export async function searchValueEdit(change: PendingChange): Promise<SearchResu
   const shared: Candidate[] = [];
   async function* listOwnCandidates(): AsyncGenerator<Candidate> {
     for (const strategy of strategies)
-      for await (const candidate of strategy.set?.(change) ?? [])
+      for await (const proposed of strategy.set?.(change) ?? []) {
+        const candidate = { ...proposed, texts: markValueOverrides(unit, change, proposed.texts) };
         if (countSharingUnits(candidate) === 0) yield candidate;
         else shared.push(candidate);
+      }
   }
   const goal = createValueGoal(change);
   const own = await searchEdit(scope, goal, listOwnCandidates());

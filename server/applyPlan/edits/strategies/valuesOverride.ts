@@ -22,6 +22,7 @@ import {
   stripPrefixAndSuffix,
   type ValueChange,
 } from "../renderedFix.ts";
+import { markValueOverrides } from "./valueMarks.ts";
 import { isUnderPrivateKey } from "./valueSlots.ts";
 import { locateHelmChartsEntryValues, locateReleaseValues } from "./valuesLocation.ts";
 
@@ -60,12 +61,15 @@ export function writeFixAsChartValues(
       text === undefined
         ? undefined
         : setValueInYamlText(text, valuesLocation.offset, [...valuesLocation.keys, ...keys], value);
+  if (text === undefined) return undefined;
+  const unit = { ...build, rendering: { ...build.rendering, files: textsByPath } };
+  text = markValueOverrides(unit, fix, new Map([[valuesLocation.file, text]])).get(valuesLocation.file) ?? text;
   const editLabels = [...new Set(valueEdits.map(describeValueEdit))];
   const editSummary = editLabels.length === 1 ? editLabels.join() : formatCount(editLabels.length, "value");
   const title = `Set ${editSummary} in ${path.basename(valuesLocation.file)}`;
   // A chart that a kustomize base inflates is shared by every overlay of that base.
   const otherAffectedUnits = object.chartEntry === undefined ? [] : build.listOtherUnitNamesUsing(valuesLocation.file);
-  return text === undefined ? undefined : { title, file: valuesLocation.file, text, otherAffectedUnits };
+  return { title, file: valuesLocation.file, text, otherAffectedUnits };
 }
 
 function describeValueEdit({ keys, value }: ChartValueEdit): string {

@@ -1,0 +1,110 @@
+/** Marks the chart values that a fix writes over one of the user's, so that `stale-patch` notices an edit which they hide. */
+
+import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { endOfLine } from "../../../../shared/manifest/lineIndex.ts";
+import type { TextEdit } from "../../../../shared/manifest/model.ts";
+import { composeOverrideMark, type OverrideMark } from "../../../../shared/manifest/overrideComments.ts";
+import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { isBlockScalar } from "../../../../shared/yaml/node.ts";
+import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
+import type { LocatedValue } from "../../../desiredState/render/public.ts";
+import {
+  getFields,
+  listItems,
+  locateValue,
+  parseDocumentsIfValid,
+  parseIfValid,
+  parseInlineDocuments,
+} from "../../../desiredState/render/public.ts";
+import { createOverrideMark, findHiddenValue } from "../../builds/patches/valueOverrides.ts";
+import type { CandidateTexts } from "../candidate.ts";
+import { listValueChanges, type RenderedObjectFix } from "../renderedFix.ts";
+import { locateReleaseValues, type YamlLocation } from "./valuesLocation.ts";
+
+type ObjectChange = Pick<RenderedObjectFix, "object" | "fixedObject">;
+
+interface WrittenValue {
+  readonly keys: readonly string[];
+  readonly located: LocatedValue;
+  /** Undefined if the key is new in its file. */
+  readonly before: Value | undefined;
+}
+
+/** `texts` are edits of the unit's files. A value that its file has set before is the user's, or has its mark. */
+export function markValueOverrides(unit: RenderedUnit, change: ObjectChange, texts: CandidateTexts): CandidateTexts {
+  const location = unit.release && locateReleaseValues(unit, unit.release);
+  const text = location && texts.get(location.file);
+  if (location === undefined || text === undefined) return texts;
+  const before = readValues(location, unit.rendering.files.get(location.file) ?? "")?.value;
+  const edits = listWrittenValues(readValues(location, text), before, []).flatMap((written): readonly TextEdit[] => {
+    const end = findCommentOffset(text, written.located);
+    const mark = findMark(unit, change, location.file, written);
+    if (end === undefined || mark === undefined) return [];
+    return [{ range: { start: end, end }, newText: ` ${composeOverrideMark(mark)}` }];
+  });
+  return edits.length === 0 ? texts : new Map(texts).set(location.file, applyEdits(text, edits));
+}
+
+function readValues({ file, offset, keys }: YamlLocation, text: string): LocatedValue | undefined {
+  const documents = parseDocumentsIfValid(file, text);
+  const values = keys.reduce<LocatedValue | undefined>(
+    (parent, key) => (typeof key === "number" ? listItems(parent)[key] : getFields(parent).get(key)),
+    documents.find((document) => locateValue(document).value.end >= offset) ?? documents.at(-1),
+  );
+  return typeof values?.value === "string" ? parseIfValid(() => parseInlineDocuments(values))?.[0] : values;
+}
+
+/** Helm merges maps, so only their scalars and lists hide something. */
+function listWrittenValues(
+  located: LocatedValue | undefined,
+  before: Value | undefined,
+  keys: readonly string[],
+): readonly WrittenValue[] {
+  if (located === undefined || located.value === before) return [];
+  if (!isMap(located.value)) return isUnset(before) ? [{ keys, located, before }] : [];
+  // The keys of a flow map share a line, and JSON allows no comment.
+  if (located.node.kind !== "map" || located.node.flow) return [];
+  return [...getFields(located)].flatMap(([key, child]) =>
+    listWrittenValues(child, valueAtKeyPath(before, [key]), [...keys, key]),
+  );
+}
+
+function isUnset(value: Value | undefined): boolean {
+  return value === undefined || value === null || value === "";
+}
+
+/** The end of the key's line. Undefined if that has a comment, or is in the middle of the value. */
+function findCommentOffset(text: string, located: LocatedValue): number | undefined {
+  const { key, value } = locateValue(located);
+  if (key === undefined || located.text.isSingleRange) return undefined;
+  const end = endOfLine(text, key.start);
+  const rest = text.slice(value.end <= end ? Math.max(value.end, key.end + 1) : key.end + 1, end).trim();
+  return rest === "" || (isBlockScalar(located.node) && !rest.includes("#")) ? end : undefined;
+}
+
+function findMark(
+  unit: RenderedUnit,
+  change: ObjectChange,
+  file: string,
+  { keys, located: { value }, before }: WrittenValue,
+): OverrideMark | undefined {
+  const hidden = before === undefined ? findHiddenValue(unit, { keys, file }, "the default") : undefined;
+  // A digest of a short secret could be searched for.
+  if (unit.rendering.privateInputs?.some((input) => input.file === hidden?.file)) return undefined;
+  if (hidden !== undefined && (isList(value) || !isUnset(hidden.value)))
+    return createOverrideMark("the default", hidden);
+  const version = findHiddenValue(unit, { keys, file }, "appVersion");
+  return version !== undefined && takesPlaceOf(change, String(value), String(version.value))
+    ? createOverrideMark("appVersion", version)
+    : undefined;
+}
+
+/** Whether a changed field has `written` where it had `replaced`. */
+function takesPlaceOf({ object, fixedObject }: ObjectChange, written: string, replaced: string): boolean {
+  return listValueChanges(object.value, fixedObject, []).some(({ keys, value }) => {
+    const rendered = valueAtKeyPath(object.value, keys);
+    if (typeof value !== "string" || typeof rendered !== "string" || !value.includes(written)) return false;
+    return rendered.endsWith(replaced + value.slice(value.lastIndexOf(written) + written.length));
+  });
+}

@@ -1,0 +1,98 @@
+/**
+ * What becomes of a value that Take theirs has written over the default of the user's own chart, at the next edit of
+ * that default.
+ *
+ * @module-tag nightly
+ */
+
+import path from "node:path";
+import { expect, inject, test } from "vitest";
+import { applyEdits } from "../../shared/manifest/applyEdits.ts";
+import { createSourceEnvironment } from "../support/remoteSources.ts";
+import { createChart, installProject, type ProjectOptions, patchContainer, readPod } from "./chartProject.ts";
+import { openInSession } from "./editorSession.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cluster = sharedServer();
+const chart = createChart(
+  'image:\n  tag: ""\nresources:\n  limits:\n    memory: 64Mi\n    cpu: 100m\nargs:\n  - --fast\n',
+  {
+    image: "example.test/app:{{ .Values.image.tag | default .Chart.AppVersion }}",
+    container: "          args: {{ toJson .Values.args }}\n          resources: {{ toJson .Values.resources }}",
+  },
+);
+const setMemory = "set resources deploy/web --limits=memory=1Gi";
+const setImage = "set image deploy/web app=example.test/app:1.0.1";
+const addArgument = patchContainer("add", "/args/-", "--trace");
+
+async function keepHotfix(hotfix: string, options: Partial<ProjectOptions> = {}) {
+  const project = await installProject({ chart, isPacked: false, ...options });
+  await project.kubectl(`${hotfix} --field-manager=kubectl-edit`);
+  await project.run("resolve --choose-all kubectl-edit=take-theirs --write");
+  await project.upgrade(["--force-conflicts"]);
+  const config = `paths:\n- {path: web/**, release: web, namespace: ${project.namespace}, values: prod.yaml}\n`;
+  const root = path.dirname(project.write(".field-ownership.yaml", config));
+  async function listWarnings(): Promise<readonly string[]> {
+    const { findings } = JSON.parse((await project.run("check -o json")).stdout);
+    return findings.flatMap(({ code, file, line, message }) =>
+      code === "stale-patch" ? `${file}:${line}: ${message.split(". ")[0]}` : [],
+    );
+  }
+  return {
+    ...project,
+    listWarnings,
+    edit: (name: string, from: string, to: string) => project.write(name, project.read(name).replace(from, to)),
+    async fix(name: string, id: string): Promise<void> {
+      const variables = createSourceEnvironment(path.join(inject("deployers"), "helm4"));
+      const { fixes } = await openInSession(root, name, cluster.kubeconfig, variables);
+      const [file] = fixes.find((fix) => fix.id === id)?.files ?? expect.unreachable(`no ${id}`);
+      expect(file?.path).toBe(path.join(root, "prod.yaml"));
+      project.write("prod.yaml", applyEdits(project.read("prod.yaml"), file?.edits ?? []));
+    },
+  };
+}
+
+test.each([
+  ["a limit", setMemory, "web/values.yaml:5", "resources.limits.memory", ["64Mi", "128Mi", "256Mi"]],
+  ["a list", addArgument, "web/values.yaml:7", "args", ["--fast", "--faster", "--fastest"]],
+  ["a tag", setImage, "web/Chart.yaml:4", "image.tag", ['"1.0"', '"1.1"', '"1.2"']],
+])("%s warns at the edit that it hides, until it is kept or dropped", async (_, hotfix, place, name, versions) => {
+  const [first = "", second = "", third = ""] = versions;
+  const [file = ""] = place.split(":");
+  const project = await keepHotfix(hotfix);
+  project.edit("web/values.yaml", "100m", "200m");
+  expect(await project.listWarnings()).toEqual([]);
+  project.edit(file, first, second);
+  expect(await project.listWarnings()).toEqual([`${place}: This edit won't reach web, which pins ${name}`]);
+  await project.fix(file, "keep-patch");
+  expect(await project.listWarnings()).toEqual([]);
+  project.edit(file, second, third);
+  await project.fix(file, "drop-patch");
+  expect(project.read("prod.yaml")).toBe("team: books\n");
+  await project.upgrade(["--force-conflicts"]);
+  expect(await project.kubectl(readPod)).toContain(third.replaceAll('"', ""));
+});
+
+test("a default that catches up with the hotfix needs no warning", async () => {
+  const project = await keepHotfix(setMemory);
+  project.edit("web/values.yaml", "64Mi", "1Gi");
+  expect(await project.listWarnings()).toEqual([]);
+});
+
+test("a removed default is reported at the value", async () => {
+  const project = await keepHotfix(setMemory);
+  project.edit("web/values.yaml", "    memory: 64Mi\n", "");
+  expect(await project.listWarnings()).toEqual([
+    "prod.yaml:4: The removal of the default won't reach web, which pins resources.limits.memory",
+  ]);
+});
+
+test.each([
+  ["that the user had set", { values: "resources:\n  limits:\n    memory: 96Mi\n" }],
+  ["over a vendor's default", { isPacked: true }],
+  ["in JSON", { values: '{\n  "team": "books"\n}\n' }],
+])("a value %s gets no comment", async (_, options) => {
+  const values = (await keepHotfix(setMemory, options)).read("prod.yaml");
+  expect(values).toContain("1Gi");
+  expect(values).not.toContain("#");
+});
