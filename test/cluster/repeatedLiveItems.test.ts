@@ -54,7 +54,7 @@ test("the result of two choices lists the port that they delete together", async
   const { run, forceAndRead } = await disturb(patchContainer("replace", "/ports/0/containerPort", 8081));
   const choices = "--choose ports[8080/TCP]=take-theirs --choose ports[8081/TCP]=keep-mine";
   const { consequences, steps } = JSON.parse(await run(`resolve ${choices} --write -o json`));
-  expect(consequences.filter(({ category }) => category !== "restart")).toMatchObject([
+  expect(consequences.filter(({ category }: { category: string }) => category !== "restart")).toMatchObject([
     { text: "deletes a duplicate of ports[8081/TCP]", before: { name: "http" } },
   ]);
   expect(JSON.stringify(steps)).not.toContain("kubectl patch");

@@ -34,8 +34,8 @@ async function keepHotfix(hotfix: string, options: Partial<ProjectOptions> = {})
   const root = path.dirname(project.write(".field-ownership.yaml", config));
   async function listWarnings(): Promise<readonly string[]> {
     const { findings } = JSON.parse((await project.run("check -o json")).stdout);
-    return findings.flatMap(({ code, file, line, message }) =>
-      code === "stale-patch" ? `${file}:${line}: ${message.split(". ")[0]}` : [],
+    return findings.flatMap(({ code, file, line, message }: Record<string, string>) =>
+      code === "stale-patch" ? `${file}:${line}: ${message?.split(". ")[0]}` : [],
     );
   }
   return {
