@@ -1,10 +1,11 @@
 /** An update may give two items of a list one key. The server then owns the copies as one, and force keeps only the file's. */
 
 import { randomUUID } from "node:crypto";
-import { expect, inject, test } from "vitest";
+import { expect, inject, test, vi } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
+import { repositoryIn } from "../support/repository.ts";
 import { patchContainer, printDeployment } from "./chartProject.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -20,7 +21,12 @@ const manifest = printDeployment({
 
 async function disturb(hotfix: string) {
   const namespace = `copies-${randomUUID().slice(0, 8)}`;
-  const { root } = folderWith({ "web.yaml": manifest });
+  const { root, write } = folderWith({ "web.yaml": manifest });
+  // Only a commit from before the apply shows that a port was removed in the cluster.
+  vi.stubEnv("GIT_AUTHOR_DATE", "2020-01-01T00:00:00Z");
+  vi.stubEnv("GIT_COMMITTER_DATE", "2020-01-01T00:00:00Z");
+  repositoryIn({ root, write });
+  vi.unstubAllEnvs();
   const { must } = programsIn(root, cluster, inject("deployers"));
   const kubectl = (line: string): Promise<string> => must("kubectl", [...line.split(" "), "-n", namespace]);
   await kubectl(`create namespace ${namespace}`);
@@ -28,7 +34,11 @@ async function disturb(hotfix: string) {
   await kubectl(`${hotfix} --field-manager=kubectl-edit`);
   const inputs = `-f web.yaml --server-side -n ${namespace} --kubeconfig ${cluster.kubeconfig}`;
   return {
-    run: async (line: string) => (await cli(`${line} ${inputs}`, { cwd: root, client: createCluster() })).stdout,
+    async run(line: string): Promise<string> {
+      const { stdout, stderr } = await cli(`${line} ${inputs}`, { cwd: root, client: createCluster() });
+      expect(stdout, stderr).not.toBe("");
+      return stdout;
+    },
     async forceAndRead(list: string): Promise<unknown> {
       await kubectl("apply --server-side --force-conflicts -f web.yaml");
       return JSON.parse(await kubectl(`get deploy/web -o jsonpath={.spec.template.spec.containers[0].${list}}`));
@@ -44,8 +54,12 @@ test.each([
   const rows = (await run("check")).split("\n").filter((line) => line.includes("env[LEVEL]"));
   expect(rows).toEqual([expect.stringMatching(/debug.* → \(none\) +conflicts with kubectl edit/)]);
   const menu = await run("resolve --yes");
-  expect(menu).toContain("their changes to the list are lost\n      deletes a duplicate of env[LEVEL]");
+  expect(menu).toContain("their changes to the list are lost");
   expect(menu).toContain("Choose for 1 open field");
+  const { consequences } = JSON.parse(await run("resolve --choose env[LEVEL]=keep-mine -o json"));
+  expect(consequences).toContainEqual(
+    expect.objectContaining({ text: "deletes a duplicate of env[LEVEL]", before: { name: "LEVEL", value: "debug" } }),
+  );
   expect(await run("resolve --force-conflicts")).toContain("Not possible: take-theirs");
   expect(await forceAndRead("env")).toEqual([{ name: "LEVEL", value: "info" }]);
 });

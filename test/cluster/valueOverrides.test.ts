@@ -7,6 +7,7 @@
 
 import path from "node:path";
 import { expect, inject, test } from "vitest";
+import type { JsonFinding } from "../../server/cli/reports/jsonReport.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
 import { createChart, installProject, type ProjectOptions, patchContainer, readPod } from "./chartProject.ts";
@@ -34,8 +35,8 @@ async function keepHotfix(hotfix: string, options: Partial<ProjectOptions> = {})
   const root = path.dirname(project.write(".field-ownership.yaml", config));
   async function listWarnings(): Promise<readonly string[]> {
     const { findings } = JSON.parse((await project.run("check -o json")).stdout);
-    return findings.flatMap(({ code, file, line, message }: Record<string, string>) =>
-      code === "stale-patch" ? `${file}:${line}: ${message?.split(". ")[0]}` : [],
+    return findings.flatMap(({ code, file, range, message }: JsonFinding) =>
+      code === "stale-patch" ? `${file}:${range.start.line}: ${message.split(". ")[0]}` : [],
     );
   }
   return {
