@@ -5,7 +5,7 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
-import { asMap, isMap, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { asMap, isMap, listAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
@@ -112,10 +112,13 @@ function rankByReach(unit: RenderedUnit, candidate: CandidateEdit): number {
 function createOmissionGoal(field: RenderedField, { samePaths, isLeftToo }: OmissionRequest): Goal<CandidateEdit> {
   const { unit, object, snapshot, path, keys } = field;
   const parent = valueAtKeyPath(object.value, keys.slice(0, -1));
-  const emptiedParent = isMap(parent) ? new Map([...parent].filter(([key]) => key !== keys.at(-1))) : null;
+  // Kustomize leaves a list or map that has lost its last entry, and a manifest may be left with null there.
+  const parentsAfter = isMap(parent)
+    ? [new Map([...parent].filter(([key]) => key !== keys.at(-1)))]
+    : [listAt(parent).toSpliced(Number(keys.at(-1)), 1), null];
   const expectedValues = [
     ...[[path], samePaths].map((paths) => withoutFields(object.value, paths, snapshot.kind.type)),
-    withValueAtKeyPath(object.value, keys.slice(0, -1), emptiedParent),
+    ...parentsAfter.map((value) => withValueAtKeyPath(object.value, keys.slice(0, -1), value)),
   ];
   const isExpected = (changed: Pick<AffectedField, "object" | "edited">): boolean =>
     changed.object === object && expectedValues.some((value) => equalValues(value, changed.edited));
