@@ -68,6 +68,7 @@ async function keepHotfix(hotfix: string, files: Readonly<Record<string, string>
   async function open(name: string) {
     const { findings, fixes } = await openInSession(root, name, cluster.kubeconfig, variables);
     return {
+      fixIds: fixes.map(({ id }) => id),
       warnings: findings
         .filter(({ code }) => code === "stale-patch" || code === "build-fails")
         .map(({ message, range }) => ({ message, text: read(name).slice(range.start, range.end) })),
@@ -82,7 +83,7 @@ async function keepHotfix(hotfix: string, files: Readonly<Record<string, string>
     write(name, read(name).replace(from, to));
     return open(name);
   };
-  return { stdout, overlay, kubectl, read, open, edit };
+  return { stdout, overlay, kubectl, read, write, open, edit };
 }
 
 const setImage = "set image deploy/prod-web app=example.test/app:1.0.1";
@@ -142,4 +143,23 @@ test("a patch whose item has moved fails at the list, and is pointed at it again
   expect(JSON.parse(await kubectl("get deploy/prod-web -o jsonpath={..tolerations}"))).toEqual([
     { key: "spot", operator: "Exists", effect: "NoSchedule" },
   ]);
+});
+
+const argsPointer = "/spec/template/spec/containers/0/args";
+const appendingPatch = `- target: {kind: Deployment}\n  patch: '[{"op": "add", "path": "${argsPointer}/-", "value": "--trace"}]'\n`;
+const setArgs = { op: "add", path: argsPointer, value: ["--fast"] };
+
+test("the overrides stay watched if a later patch needs one of them", async () => {
+  const operations = [setArgs, { op: "replace", path: "/spec/replicas", value: 5 }];
+  const { read, write, edit } = await keepHotfix(`patch deploy/prod-web --type=json -p ${JSON.stringify(operations)}`);
+  write(overlayFile, read(overlayFile) + appendingPatch);
+  expect((await edit("base/web.yaml", "replicas: 2", "replicas: 3")).warnings).toMatchObject([{ text: "3" }]);
+});
+
+test("an override is not offered to be dropped if a later patch would then fail", async () => {
+  const { read, write, edit } = await keepHotfix(`patch deploy/prod-web --type=json -p ${JSON.stringify([setArgs])}`);
+  const marked = read(overlayFile).replace(/value: [\da-f]{8}/, "value: 00000000");
+  write(overlayFile, marked + appendingPatch);
+  const { fixIds } = await edit("base/web.yaml", "replicas: 2", "replicas: 3");
+  expect(fixIds).toEqual(["keep-patch"]);
 });

@@ -152,7 +152,10 @@ export interface PatchEntry {
   readonly objects: readonly PatchedChartObject[];
 }
 
-/** A marked entry of an overlay. For one of `images`, `target` is the whole entry, and `patch` has the marked keys. */
+/**
+ * A marked entry of an overlay, or without a digest a JSON patch that may need one. For an entry of `images`, `target` is
+ * the whole entry, and `patch` has the marked keys.
+ */
 export interface OverlayOverride extends Omit<PatchEntry, "objects"> {
   readonly file: string;
   readonly section: "patches" | "images";

@@ -26,7 +26,7 @@ import type { WrittenEntry } from "./patchFixes.ts";
 export const listOverlayEntries: (rendering: Rendering) => readonly WrittenEntry[] = memoize(
   ({ overrides = [], files }) => {
     const currentValues = new Map<RenderedObject, Value>();
-    return overrides.map(({ file, section, objects, ...entry }): WrittenEntry => {
+    const entries = overrides.map(({ file, section, objects, ...entry }): WrittenEntry => {
       const patched = objects.flatMap((object): PatchedChartObject | readonly never[] => {
         const before = currentValues.get(object) ?? object.value;
         if (section === "images") {
@@ -38,6 +38,11 @@ export const listOverlayEntries: (rendering: Rendering) => readonly WrittenEntry
         return { object, before, ...effect };
       });
       return { file, text: files.get(file) ?? "", source: "base", section, entry: { ...entry, objects: patched } };
+    });
+    return entries.flatMap((written, index) => {
+      const later = entries.slice(index + 1).filter(({ section }) => section === "patches");
+      const laterPatches = later.map(({ entry }) => entry);
+      return written.entry.recordedDigest === undefined ? [] : { ...written, laterPatches };
     });
   },
 );

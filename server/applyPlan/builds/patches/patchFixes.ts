@@ -34,12 +34,15 @@ export interface WrittenEntry {
   readonly file: string;
   readonly text: string;
   readonly entry: PatchEntry;
+  /** For an overlay: the patches that run after it, as far as they were read. */
+  readonly laterPatches?: readonly PatchEntry[];
 }
 
 /** Drops what the entry does to these fields. An entry of version 0.5.0 may keep other changes too, which stay. */
 export function dropPatch(written: WrittenEntry, fields?: readonly OverriddenField[]): readonly TextFix[] {
   const { entry } = written;
   if (written.section === "images") return dropPin(written);
+  if (isNeededLater(written)) return [];
   const isDropped = (index: number): boolean =>
     fields === undefined || entry.recordedDigest !== undefined || fields.some(({ operation }) => operation === index);
   const operations = listAt(entry.patch);
@@ -57,6 +60,20 @@ export function dropPatch(written: WrittenEntry, fields?: readonly OverriddenFie
   const loss = nameKeptChanges(entry, entry.recordedDigest === undefined ? fields : undefined);
   const title = entry.objects.length === 0 ? "Drop the patch" : `Drop the patch, and lose ${loss}`;
   return toFix("drop-patch", title, written, edited);
+}
+
+/** Whether a later patch would fail without the entry, as one that appends to its list does. */
+function isNeededLater({ entry, laterPatches = [] }: WrittenEntry): boolean {
+  return entry.objects.some(({ object, before }) => {
+    let value = before;
+    for (const { patch, objects } of laterPatches) {
+      if (!objects.some((other) => other.object === object && other.failedOperation === undefined)) continue;
+      const { after, failedOperation } = readPatchEffect(value, patch);
+      if (failedOperation !== undefined) return true;
+      value = after;
+    }
+    return false;
+  });
 }
 
 function dropPin(written: WrittenEntry): readonly TextFix[] {

@@ -7,6 +7,7 @@ import { printJson } from "../../../../shared/fieldpath/json.ts";
 import {
   asMap,
   fromPlainJson,
+  isList,
   isMap,
   mapValues,
   stringAt,
@@ -30,23 +31,43 @@ const markerPrefix = "override.invalid/";
 
 type MarkedEntry = Omit<OverlayOverride, "objects">;
 
-/** `render` builds the same unit from other texts. If that fails, the overrides are not the cause of any failure. */
+/** Builds the same unit from other texts. */
+type Render = (texts: ReadonlyMap<string, string>) => Promise<Rendering>;
+
+/** If the unit fails without the overrides too, they are not the cause of its failure. */
 export async function withOverrides(
   rendering: Rendering,
   { root, files }: Pick<KustomizationTree, "root" | "files">,
-  render: (texts: ReadonlyMap<string, string>) => Promise<Rendering>,
+  render: Render,
 ): Promise<Rendering> {
   const entries = listOwnKustomizations(root, files)
-    .flatMap((file) => listMarkedEntries(file, files.get(file) ?? ""))
+    .flatMap((file) => listEntries(file, files.get(file) ?? ""))
     .slice(0, maxOverrides);
-  if (entries.length === 0) return rendering;
+  const marked = entries.filter(({ recordedDigest }) => recordedDigest !== undefined);
+  if (marked.length === 0) return rendering;
+  // A later JSON patch may need what an override adds, such as a list to append to. It is then left out too.
+  const overrides =
+    (await buildWithout(marked, files, render)) ??
+    (entries.length > marked.length ? await buildWithout(entries, files, render) : undefined);
+  const hasFailed = rendering.refusal !== undefined;
+  if (overrides !== undefined) return { ...rendering, overrides, files: hasFailed ? files : rendering.files };
+  const note = "the overlay does not build without its marked overrides, so an edit that they hide is not reported";
+  return hasFailed ? rendering : { ...rendering, notes: [...(rendering.notes ?? []), note] };
+}
+
+/** Gives each entry the objects that it selects, as they are without all the entries. Undefined if that build fails. */
+async function buildWithout(
+  entries: readonly MarkedEntry[],
+  files: ReadonlyMap<string, string>,
+  render: Render,
+): Promise<readonly OverlayOverride[] | undefined> {
   const texts = new Map<string, string>();
   for (const [id, entry] of entries.entries()) {
     const text = texts.get(entry.file) ?? files.get(entry.file) ?? "";
     texts.set(entry.file, (entry.section === "images" ? withoutPin(text, entry) : withMarker(text, entry, id)) ?? text);
   }
   const marked = await render(texts);
-  if (marked.refusal !== undefined) return rendering;
+  if (marked.refusal !== undefined) return undefined;
   const objects = marked.objects.map((object) => {
     const markers = [...asMap(valueAt(object.value, "metadata", "annotations")).keys()].filter((key) =>
       key.startsWith(markerPrefix),
@@ -56,13 +77,12 @@ export async function withOverrides(
     const sources = new Map([...object.sources].filter(([, { file }]) => !texts.has(file)));
     return { markers, object: { ...object, value, sources } };
   });
-  const overrides = entries.map((entry, id) => ({
+  return entries.map((entry, id) => ({
     ...entry,
     objects: objects.flatMap(({ markers, object }) =>
       entry.section === "images" || markers.includes(markerPrefix + id) ? object : [],
     ),
   }));
-  return { ...rendering, overrides, files: rendering.refusal === undefined ? rendering.files : files };
 }
 
 /**
@@ -75,14 +95,19 @@ function listOwnKustomizations(layer: KustomizeLayer, files: ReadonlyMap<string,
   return layer.resources.filter(isLayer).flatMap((inner) => listOwnKustomizations(inner, files));
 }
 
-function listMarkedEntries(file: string, text: string): readonly MarkedEntry[] {
+/** The marked entries, and without a digest the JSON patches that follow a marked one. */
+function listEntries(file: string, text: string): readonly MarkedEntry[] {
   const fields = getFields(findDigest(text) && parseDocumentsIfValid(file, text)[0]);
-  return (["patches", "images"] as const).flatMap((section) =>
+  const entries = (["patches", "images"] as const).flatMap((section) =>
     listItems(fields.get(section)).flatMap((entry, index): MarkedEntry | readonly never[] => {
       const range = locateValue(entry).value;
       const patchText = stringAt(entry.value, "patch") ?? "";
       const mark = findDigest(section === "patches" ? patchText : text.slice(range.start, range.end));
-      if (mark === undefined) return [];
+      if (mark === undefined) {
+        const patch = parseDocumentsIfValid(file, patchText)[0]?.value;
+        const target = valueAt(entry.value, "target");
+        return isList(patch) ? { file, section, index, range, target, patch, recordedDigest: undefined } : [];
+      }
       // The keys above the comment are the user's.
       const pinned = [...getFields(entry)].filter(
         ([, key]) => locateValue(key).value.start > range.start + mark.offset,
@@ -95,6 +120,8 @@ function listMarkedEntries(file: string, text: string): readonly MarkedEntry[] {
       return { file, section, index, range, target, patch, recordedDigest: mark.digest };
     }),
   );
+  const firstMarked = entries.findIndex(({ recordedDigest }) => recordedDigest !== undefined);
+  return firstMarked < 0 ? [] : entries.slice(firstMarked);
 }
 
 function withMarker(text: string, { index, patch }: MarkedEntry, id: number): string | undefined {
