@@ -295,3 +295,14 @@ test("a patch of version 0.9.0, which names unchanged variables, goes on working
   container.env = [mode, queue, pool];
   expect(build()).toEqual([wanted]);
 });
+
+test("the removal of a list's last item is kept by a patch", async () => {
+  const variables = / {10}env:\n[^]*$/;
+  const single = web.replace(variables, "          env:\n            - name: ZONE\n              value: north\n");
+  const live = JSON.parse(printLive(web.replace(variables, ""), []));
+  live.metadata.annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(parse(single)) };
+  const { read, build, takeTheirs } = setUp({ "base/web.yaml": single }, JSON.stringify(live));
+  await takeTheirs("env[ZONE]");
+  expect(read("base/web.yaml")).toBe(single);
+  expect(build()[0].spec.template.spec.containers.flatMap(({ env = [] }) => env)).toEqual([]);
+});
