@@ -297,7 +297,7 @@ test("a patch of version 0.9.0, which names unchanged variables, goes on working
 });
 
 test("the removal of a list's last item is kept by a patch", async () => {
-  const variables = / {10}env:\n[^]*$/;
+  const variables = / {10}env:\n.*/s;
   const single = web.replace(variables, "          env:\n            - name: ZONE\n              value: north\n");
   const live = JSON.parse(printLive(web.replace(variables, ""), []));
   live.metadata.annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(parse(single)) };
