@@ -66,7 +66,7 @@ export { createReleaseUnit, describeOnlyRelease, findChartFile } from "./helm/di
 export { type RunningHook, readRunningHook } from "./helm/hooks.ts";
 export {
   digestChartValues,
-  digestValues,
+  digestHiddenValues,
   hasUntestedPosition,
   readPatchEffect,
   readPointer,

@@ -15,7 +15,7 @@ import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../.
 import { memoize } from "../../../../shared/util/collections.ts";
 import { stalePatch } from "../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
-import { digestValues, toTextFix, type UnitFindingDraft } from "../../../desiredState/deployers/public.ts";
+import { digestHiddenValues, toTextFix, type UnitFindingDraft } from "../../../desiredState/deployers/public.ts";
 import type { GivenValue, Rendering } from "../../../desiredState/render/public.ts";
 import { getFields, locateValue, parseDocumentsIfValid } from "../../../desiredState/render/public.ts";
 import type { UnitBuild } from "../builds.ts";
@@ -49,7 +49,7 @@ export function findHiddenValue(
 }
 
 export function createOverrideMark(source: HiddenSource, hidden: GivenValue | undefined): OverrideMark {
-  return { source, digest: digestValues([hidden?.value ?? null]) };
+  return { source, digest: digestHiddenValues([hidden?.value ?? null]) };
 }
 
 const hasMark = memoize(

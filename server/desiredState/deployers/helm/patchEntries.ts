@@ -148,10 +148,12 @@ function mergeAsKustomize(before: Value | undefined, patch: Value, name: string)
 
 /** Identifies the chart's values that a patch overrides, so that a later change of them can be noticed. */
 export function digestChartValues(fields: readonly OverriddenField[]): string {
-  return digestValues(fields.filter(({ isInsertion }) => !isInsertion).map(({ chartValue }) => chartValue ?? null));
+  return digestHiddenValues(
+    fields.filter(({ isInsertion }) => !isInsertion).map(({ chartValue }) => chartValue ?? null),
+  );
 }
 
-export function digestValues(values: readonly Value[]): string {
+export function digestHiddenValues(values: readonly Value[]): string {
   return createHash("sha256").update(printContent(values)).digest("hex").slice(0, 8);
 }
 
