@@ -152,7 +152,7 @@ test.each([
     name: "a key of the chart's defaults",
     unit: inChart(copiedMap, "nodes: {a: x, b: x}\n", none),
     field: { pathText: "nodeSelector.b", value: undefined },
-    texts: { "prod.yaml": `${none}nodes:\n  b: null\n` },
+    texts: { "prod.yaml": `${none}nodes:\n  b: null # Keeps a live change. Digest of the default: cd65ea2c\n` },
   },
   {
     name: "the part of a list that a value gives",
