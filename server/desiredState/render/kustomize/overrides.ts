@@ -29,7 +29,7 @@ const maxOverrides = 200;
 /** In that build, each patch only sets this annotation, so that kustomize itself tells which objects it selects. */
 const markerPrefix = "override.invalid/";
 
-type MarkedEntry = Omit<OverlayOverride, "objects">;
+type OverlayEntry = Omit<OverlayOverride, "objects">;
 
 /** Builds the same unit from other texts. */
 type Render = (texts: ReadonlyMap<string, string>) => Promise<Rendering>;
@@ -40,15 +40,14 @@ export async function withOverrides(
   { root, files }: Pick<KustomizationTree, "root" | "files">,
   render: Render,
 ): Promise<Rendering> {
-  const entries = listOwnKustomizations(root, files)
-    .flatMap((file) => listEntries(file, files.get(file) ?? ""))
-    .slice(0, maxOverrides);
-  const marked = entries.filter(({ recordedDigest }) => recordedDigest !== undefined);
+  const entries = listOwnKustomizations(root, files).flatMap((file) => listEntries(file, files.get(file) ?? ""));
+  const marked = entries.filter(({ recordedDigest }) => recordedDigest !== undefined).slice(0, maxOverrides);
   if (marked.length === 0) return rendering;
   // A later JSON patch may need what an override adds, such as a list to append to. It is then left out too.
+  const canLeaveOutMore = entries.length > marked.length && entries.length <= maxOverrides;
   const overrides =
     (await buildWithout(marked, files, render)) ??
-    (entries.length > marked.length ? await buildWithout(entries, files, render) : undefined);
+    (canLeaveOutMore ? await buildWithout(entries, files, render) : undefined);
   const hasFailed = rendering.refusal !== undefined;
   if (overrides !== undefined) return { ...rendering, overrides, files: hasFailed ? files : rendering.files };
   const note = "the overlay does not build without its marked overrides, so an edit that they hide is not reported";
@@ -57,7 +56,7 @@ export async function withOverrides(
 
 /** Gives each entry the objects that it selects, as they are without all the entries. Undefined if that build fails. */
 async function buildWithout(
-  entries: readonly MarkedEntry[],
+  entries: readonly OverlayEntry[],
   files: ReadonlyMap<string, string>,
   render: Render,
 ): Promise<readonly OverlayOverride[] | undefined> {
@@ -96,35 +95,31 @@ function listOwnKustomizations(layer: KustomizeLayer, files: ReadonlyMap<string,
 }
 
 /** The marked entries, and without a digest the JSON patches that follow a marked one. */
-function listEntries(file: string, text: string): readonly MarkedEntry[] {
+function listEntries(file: string, text: string): readonly OverlayEntry[] {
   const fields = getFields(findDigest(text) && parseDocumentsIfValid(file, text)[0]);
   const entries = (["patches", "images"] as const).flatMap((section) =>
-    listItems(fields.get(section)).flatMap((entry, index): MarkedEntry | readonly never[] => {
+    listItems(fields.get(section)).flatMap((entry, index): OverlayEntry | readonly never[] => {
       const range = locateValue(entry).value;
       const patchText = stringAt(entry.value, "patch") ?? "";
       const mark = findDigest(section === "patches" ? patchText : text.slice(range.start, range.end));
-      if (mark === undefined) {
-        const patch = parseDocumentsIfValid(file, patchText)[0]?.value;
-        const target = valueAt(entry.value, "target");
-        return isList(patch) ? { file, section, index, range, target, patch, recordedDigest: undefined } : [];
+      const place = { file, section, index, range, recordedDigest: mark?.digest };
+      if (section === "patches") {
+        const patch = parseDocumentsIfValid(file, patchText)[0]?.value ?? null;
+        return mark !== undefined || isList(patch) ? { ...place, target: valueAt(entry.value, "target"), patch } : [];
       }
+      if (mark === undefined) return [];
       // The keys above the comment are the user's.
       const pinned = [...getFields(entry)].filter(
         ([, key]) => locateValue(key).value.start > range.start + mark.offset,
       );
-      const patch =
-        section === "patches"
-          ? (parseDocumentsIfValid(file, patchText)[0]?.value ?? null)
-          : new Map(pinned.map(([name, { value }]) => [name, value]));
-      const target = section === "patches" ? valueAt(entry.value, "target") : entry.value;
-      return { file, section, index, range, target, patch, recordedDigest: mark.digest };
+      return { ...place, target: entry.value, patch: new Map(pinned.map(([name, { value }]) => [name, value])) };
     }),
   );
   const firstMarked = entries.findIndex(({ recordedDigest }) => recordedDigest !== undefined);
   return firstMarked < 0 ? [] : entries.slice(firstMarked);
 }
 
-function withMarker(text: string, { index, patch }: MarkedEntry, id: number): string | undefined {
+function withMarker(text: string, { index, patch }: OverlayEntry, id: number): string | undefined {
   // A JSON patch has a target, which takes the place of this header.
   const header = isMap(patch) ? patch : fromPlainJson({ apiVersion: "v1", kind: "Any", metadata: { name: "any" } });
   const metadata = mapValues(asMap(valueAt(header, "metadata")), (value, key) =>
