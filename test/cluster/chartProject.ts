@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { chmodSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { inject, vi } from "vitest";
+import { inject } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
@@ -78,10 +78,7 @@ export async function installProject({
       must(helm, ["plugin", "install", "web-prod-post-renderer/sh-plugin"], withPlugins),
     write,
     commitEarlier() {
-      vi.stubEnv("GIT_AUTHOR_DATE", "2020-01-01T00:00:00Z");
-      vi.stubEnv("GIT_COMMITTER_DATE", "2020-01-01T00:00:00Z");
-      repositoryIn({ root, write });
-      vi.unstubAllEnvs();
+      repositoryIn({ root, write }, "2020-01-01T00:00:00Z");
     },
     read: (file: string): string => readFileSync(path.join(root, file), "utf8"),
     countStarts: (): number => listStarts().length,

@@ -1,7 +1,7 @@
 /** An update may give two items of a list one key. The server then owns the copies as one, and force keeps only the file's. */
 
 import { randomUUID } from "node:crypto";
-import { expect, inject, test, vi } from "vitest";
+import { expect, inject, test } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
@@ -23,10 +23,7 @@ async function disturb(hotfix: string) {
   const namespace = `copies-${randomUUID().slice(0, 8)}`;
   const { root, write } = folderWith({ "web.yaml": manifest });
   // Only a commit from before the apply shows that a port was removed in the cluster.
-  vi.stubEnv("GIT_AUTHOR_DATE", "2020-01-01T00:00:00Z");
-  vi.stubEnv("GIT_COMMITTER_DATE", "2020-01-01T00:00:00Z");
-  repositoryIn({ root, write });
-  vi.unstubAllEnvs();
+  repositoryIn({ root, write }, "2020-01-01T00:00:00Z");
   const { must } = programsIn(root, cluster, inject("deployers"));
   const kubectl = (line: string): Promise<string> => must("kubectl", [...line.split(" "), "-n", namespace]);
   await kubectl(`create namespace ${namespace}`);
