@@ -53,17 +53,12 @@ async function keepHotfix(hotfix: string, files: Readonly<Record<string, string>
   const kubectl = (line: string): Promise<string> => must("kubectl", [...line.split(" "), "-n", namespace]);
   const variables = { KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath };
   const read = (name: string): string => readFileSync(path.join(root, name), "utf8");
+  const run = (line: string) =>
+    cli(`${line} --kubeconfig ${cluster.kubeconfig}`, { cwd: root, client: createCluster(), variables });
   await kubectl(`create namespace ${namespace}`);
   await kubectl("apply -k prod");
   await kubectl(`${hotfix} --field-manager=kubectl-edit`);
-  const { stdout } = await cli(
-    `resolve -k prod --choose-all kubectl-edit=take-theirs --write --kubeconfig ${cluster.kubeconfig}`,
-    {
-      cwd: root,
-      client: createCluster(),
-      variables,
-    },
-  );
+  const { stdout } = await run("resolve -k prod --choose-all kubectl-edit=take-theirs --write");
   await kubectl("apply -k prod");
   async function open(name: string) {
     const { findings, fixes } = await openInSession(root, name, cluster.kubeconfig, variables);
@@ -83,7 +78,7 @@ async function keepHotfix(hotfix: string, files: Readonly<Record<string, string>
     write(name, read(name).replace(from, to));
     return open(name);
   };
-  return { stdout, overlay, kubectl, read, write, open, edit };
+  return { stdout, overlay, kubectl, run, read, write, open, edit };
 }
 
 const setImage = "set image deploy/prod-web app=example.test/app:1.0.1";
@@ -157,9 +152,30 @@ test("the overrides stay watched if a later patch needs one of them", async () =
 });
 
 test("an override is not offered to be dropped if a later patch would then fail", async () => {
-  const { read, write, edit } = await keepHotfix(`patch deploy/prod-web --type=json -p ${JSON.stringify([setArgs])}`);
+  const { read, write, open, edit } = await keepHotfix(
+    `patch deploy/prod-web --type=json -p ${JSON.stringify([setArgs])}`,
+  );
   const marked = read(overlayFile).replace(/value: [\da-f]{8}/, "value: 00000000");
   write(overlayFile, marked + appendingPatch);
-  const { fixIds } = await edit("base/web.yaml", "replicas: 2", "replicas: 3");
+  const { fixIds, warnings } = await edit("base/web.yaml", "replicas: 2", "replicas: 3");
   expect(fixIds).toEqual(["keep-patch"]);
+  const messages = [...warnings, ...(await open(overlayFile)).warnings].map(({ message }) => message);
+  expect(messages.join("\n")).toContain("write the edit into the patch");
+});
+
+test("check says so if a patch in a file keeps the overrides from being watched", async () => {
+  const { read, write, run } = await keepHotfix(`patch deploy/prod-web --type=json -p ${JSON.stringify([setArgs])}`);
+  write("prod/trace.json", JSON.stringify([{ op: "add", path: `${argsPointer}/-`, value: "--trace" }]));
+  write(overlayFile, `${read(overlayFile)}- target: {kind: Deployment}\n  path: trace.json\n`);
+  const { stdout, stderr } = await run("check -k prod");
+  expect(stdout + stderr).toContain("does not build without its marked overrides");
+});
+
+test("an override is watched behind many JSON patches of the user's", async () => {
+  const { read, write, edit } = await keepHotfix(setImage, {}, "patches: []\n");
+  const own = `- target: {kind: Deployment}\n  patch: '[{"op": "test", "path": "/kind", "value": "Deployment"}]'\n`;
+  const marked = `- patch: |-\n    # Digest of the base's own value: 00000000\n    {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 5}}\n`;
+  write(overlayFile, read(overlayFile).replace("patches: []\n", `patches:\n${marked}${own.repeat(200)}`));
+  const { warnings } = await edit("base/web.yaml", "app:1.0", "app:1.1");
+  expect(warnings.map(({ text }) => text)).toContain("example.test/app:1.1");
 });

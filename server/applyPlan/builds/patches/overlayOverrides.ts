@@ -40,9 +40,9 @@ export const listOverlayEntries: (rendering: Rendering) => readonly WrittenEntry
       return { file, text: files.get(file) ?? "", source: "base", section, entry: { ...entry, objects: patched } };
     });
     return entries.flatMap((written, index) => {
+      if (written.entry.recordedDigest === undefined) return [];
       const later = entries.slice(index + 1).filter(({ section }) => section === "patches");
-      const laterPatches = later.map(({ entry }) => entry);
-      return written.entry.recordedDigest === undefined ? [] : { ...written, laterPatches };
+      return { ...written, laterPatches: later.map(({ entry }) => entry) };
     });
   },
 );

@@ -248,10 +248,15 @@ function reportSwallowedEdit(
   const pinned = isPin ? ` to ${String(patchValue).split("/").at(-1)}` : "";
   const location = locateInBase(rendering, patched, keys);
   const override = `${patchValue === undefined ? "removes" : "pins"} ${field}${pinned}`;
+  const entry = `the ${nameEntry(written)} in ${formatEntryLine(written)}`;
+  const drops = dropPatch(written);
   return {
     detail: `${location ? "This edit" : "An edit of the base"} won't reach ${unitName}, which ${override}`,
-    advice: `To let it through, drop the ${nameEntry(written)} in ${formatEntryLine(written)}, which loses ${nameKeptChanges(written.entry)}. To have both, write the edit there too`,
-    fixes: [...mergeIntoPatch(written), ...dropPatch(written), ...keepPatch(written)],
+    advice:
+      drops.length > 0
+        ? `To let it through, drop ${entry}, which loses ${nameKeptChanges(written.entry)}. To have both, write the edit there too`
+        : `To let it through, write the edit into ${entry} too`,
+    fixes: [...mergeIntoPatch(written), ...drops, ...keepPatch(written)],
     location,
   };
 }
