@@ -78,6 +78,22 @@ ${resources}`;
     expect(read("web/templates/web.yaml")).toBe(chart["templates/web.yaml"]);
   });
 
+  test.each([
+    ["an item", "            - serve\n", "            - -v"],
+    ["an action", "            - serve\n", "{{ toYaml .Values.extra | indent 12 }}"],
+    ["an item as deep as the key", "          - serve\n", "          - -v"],
+  ])("keeps the key of a list that goes on with %s behind a condition", async (_, first, later) => {
+    const container = `          args:\n${first}          {{- if .Values.extra }}\n${later}\n          {{- end }}`;
+    const chart = createChart("extra: []\n", { container });
+    const { kubectl, run, write, upgrade, namespace } = await installProject({ chart, isPacked: false });
+    await kubectl(patchContainer("remove", "/args", undefined));
+    const { stderr } = await run("resolve --choose containers[app].args=take-theirs --write");
+    expect(stderr).toContain("no value of the chart is known to remove it");
+    write("prod.yaml", "extra: [-v]\n");
+    await upgrade([], "web", `${namespace}-new`);
+    expect(await kubectl("get deploy/web -o jsonpath={..args}", `${namespace}-new`)).toContain("-v");
+  });
+
   test("reads a literal of a loop from the entry, and lets 0 through", async () => {
     const template = `{{- range .Values.queues }}
 ---

@@ -5,10 +5,9 @@ import path from "node:path";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { removeValueFromYamlText } from "../../../../shared/manifest/keyPaths.ts";
-import { endOfLine, findNextLineStart, startOfLine } from "../../../../shared/manifest/lineIndex.ts";
+import { startOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
 import { isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
 import { type ChartSwitch, type FieldSource, flagValuesName } from "../../../desiredState/render/public.ts";
 import {
@@ -19,6 +18,7 @@ import {
   type RenderedField,
 } from "../candidate.ts";
 import { findAutoscalingSwitch } from "./autoscalingSwitch.ts";
+import { addCondition, includeEmptiedParent, locateEntryLines, removeEntry } from "./templateEntries.ts";
 import { findOwnTemplateLine } from "./templateLine.ts";
 import { listValuesLocations, locateReleaseValues, readValuesText, type YamlLocation } from "./valuesLocation.ts";
 
@@ -208,79 +208,6 @@ function findTemplateEntry(
   const { file, text, key } = line;
   // An item starts at its dash, which must be on the line of its name.
   const start = isItem ? text.lastIndexOf("-", key.start) : key.start;
-  return start < startOfLine(text, key.start) ? undefined : { file, text, lines: locateEntryLines(text, start) };
-}
-
-/** The lines of a key and its value, with the last line break. */
-export function locateEntryLines(text: string, keyOffset: number): Range {
-  const start = startOfLine(text, keyOffset);
-  let end = findNextLineStart(text, keyOffset);
-  while (
-    end < text.length &&
-    text.slice(end, endOfLine(text, end)).search(/\S/) > keyOffset - start &&
-    !isControlLine(text, end)
-  )
-    end = findNextLineStart(text, end);
-  return { start, end };
-}
-
-/** Removes an entry's lines, with the conditions and parent keys that are then empty. */
-function removeEntry(text: string, lines: Range): string {
-  const wider = includeEmptiedParent(text, includeEmptiedBlock(text, lines));
-  return wider.start < lines.start ? removeEntry(text, wider) : text.slice(0, lines.start) + text.slice(lines.end);
-}
-
-/**
- * Extends the lines to the parent key above them, if they hold the parent's only entry. The parent would otherwise be
- * left with a null value.
- */
-function includeEmptiedParent(text: string, lines: Range): Range {
-  const parentStart = startOfLine(text, Math.max(0, lines.start - 2));
-  const indentation = /^( *)[\w.-]+:\s*$/.exec(text.slice(parentStart, lines.start))?.[1];
-  if (indentation === undefined) return lines;
-  return mayPrintEntry(text, lines.end, indentation.length) ? lines : { start: parentStart, end: lines.end };
-}
-
-/** Whether the lines from an offset on may print a further entry of a map whose key has this indentation. */
-function mayPrintEntry(text: string, offset: number, parentIndent: number): boolean {
-  for (let start = offset; start < text.length; start = findNextLineStart(text, start)) {
-    const line = text.slice(start, endOfLine(text, start));
-    if (/^\s*(?:#|$)/.test(line) || isControlLine(text, start)) continue;
-    // Any other `{{ }}` action can print entries, whatever its own indentation. A list may be as deep as its key.
-    const indent = line.search(/\S/);
-    return (
-      indent > parentIndent ||
-      line.startsWith("{{", indent) ||
-      (indent === parentIndent && line.startsWith("- ", indent))
-    );
-  }
-  return false;
-}
-
-/** Whether the line at an offset holds nothing but one of these control actions. */
-function isControlLine(
-  text: string,
-  offset: number,
-  keywords: readonly string[] = ["if", "with", "range", "else", "end"],
-): boolean {
-  const line = text.slice(startOfLine(text, offset), endOfLine(text, offset)).trim();
-  return keywords.includes(/^\{\{-? ?(\w+)/.exec(line)?.[1] ?? "") && line.indexOf("}}") === line.length - 2;
-}
-
-/** Extends the lines to the condition around them, if nothing else is in it. */
-function includeEmptiedBlock(text: string, lines: Range): Range {
-  const previousLineStart = startOfLine(text, Math.max(0, lines.start - 2));
-  const emptiesBlock =
-    lines.start > 0 &&
-    isControlLine(text, previousLineStart, ["if", "with"]) &&
-    isControlLine(text, lines.end, ["end"]);
-  return emptiesBlock ? { start: previousLineStart, end: findNextLineStart(text, lines.end) } : lines;
-}
-
-function addCondition(text: string, { start, end }: Range, condition: string): string {
-  const lines = text.slice(start, end);
-  const newline = detectNewline(text);
-  const indent = lines.slice(0, lines.search(/\S/));
-  const block = [`${indent}{{- if ${condition} }}`, lines.trimEnd(), `${indent}{{- end }}`].join(newline);
-  return text.slice(0, start) + block + newline + text.slice(end);
+  const lines = start < startOfLine(text, key.start) ? undefined : locateEntryLines(text, start);
+  return lines && { file, text, lines };
 }

@@ -8,7 +8,7 @@ import { type FieldPath, field, getFieldName } from "../../../../shared/fieldpat
 import { isMap, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
-import { findNextLineStart } from "../../../../shared/manifest/lineIndex.ts";
+import { findNextLineStart, startOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../../../shared/manifest/model.ts";
 import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
@@ -18,7 +18,7 @@ import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
 import { findFieldSource, ownLineCondition, type RenderedObject } from "../../../desiredState/render/public.ts";
 import type { CandidateEdit } from "../candidate.ts";
-import { locateEntryLines } from "./chartEdits.ts";
+import { locateEntryLines } from "./templateEntries.ts";
 import { findOwnTemplateLine, type OwnTemplateLine, readTemplateValue } from "./templateLine.ts";
 
 interface LookupTarget {
@@ -65,7 +65,7 @@ export function listLookupEdits(target: LookupTarget, paths: readonly FieldPath[
     };
   };
   return [
-    insertCall(firstLine, locateEntryLines(text, firstLine.key.start).start),
+    insertCall(firstLine, startOfLine(text, firstLine.key.start)),
     ...(nameLine?.file === file ? [insertCall(nameLine, findNextLineStart(text, nameLine.value.end))] : []),
   ];
 }
@@ -80,7 +80,7 @@ function findLine({ unit, object, snapshot }: LookupTarget, fieldPath: FieldPath
 }
 
 function readIndent({ text, key }: OwnTemplateLine): string {
-  return /^ */.exec(text.slice(locateEntryLines(text, key.start).start, key.start))?.[0] ?? "";
+  return /^ */.exec(text.slice(startOfLine(text, key.start), key.start))?.[0] ?? "";
 }
 
 function printLookupCall(target: LookupTarget): string | undefined {
@@ -121,9 +121,9 @@ function printMetadataCode(target: LookupTarget, key: string): string | undefine
 /** Prints the live value in place of the line, unless the cluster has none. */
 function readFromLiveObject(target: LookupTarget, line: OwnTemplateLine, fieldPath: FieldPath): TextEdit | undefined {
   const statements = printReadStatements(target, fieldPath);
-  if (statements === undefined) return undefined;
   const { text, key } = line;
   const range = locateEntryLines(text, key.start);
+  if (statements === undefined || range === undefined) return undefined;
   const toAction = (code: string): string => `${readIndent(line)}{{- ${code} }}`;
   const lines = [
     ...statements.map(toAction),

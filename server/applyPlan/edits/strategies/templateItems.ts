@@ -5,6 +5,7 @@ import { listTextChanges } from "../../../../shared/hunks/lines.ts";
 import { printContent } from "../../../../shared/hunks/pairItems.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { startOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../../../shared/manifest/model.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
@@ -12,7 +13,7 @@ import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
 import type { Candidate } from "../candidate.ts";
 import { toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";
-import { locateEntryLines } from "./chartEdits.ts";
+import { locateEntryLines } from "./templateEntries.ts";
 import { findItemDash, findLineAt } from "./templateLine.ts";
 /** A list that only gains items is left to `templateValues.ts`, which spares other releases. */
 export function guessTemplateItems({
@@ -41,25 +42,19 @@ export function guessTemplateItems({
     const lines = added.length === 0 ? [] : printYaml(added, { indent: 2, indentSeq: true }).trimEnd().split("\n");
     // A live value must never become template code.
     if (lines.some((line) => line.includes("{{"))) return [];
-    const { start, end } = locateEntryLines(text, dash);
-    const offset = first < before.start ? end : start;
+    const start = startOfLine(text, dash);
+    const offset = first < before.start ? locateEntryLines(text, dash)?.end : start;
+    if (offset === undefined) return [];
     const newText = lines.map((line) => text.slice(start, dash) + line + detectNewline(text)).join("");
     edits.push({ range: { start: offset, end: offset }, newText });
     for (const removed of dashes.slice(0, before.lines.length)) {
       const range = locateEntryLines(text, removed ?? dash);
       // An item that is printed from the live object would no longer follow its values.
-      const losesAction = added.length > 0 && text.slice(range.start, range.end).includes("{{");
-      if (losesAction || continuesItem(text.slice(range.end), dash - start)) return [];
+      if (range === undefined || (added.length > 0 && text.slice(range.start, range.end).includes("{{"))) return [];
       edits.push({ range, newText: "" });
     }
   }
   return changes.some(({ before }) => before.lines.length > 0)
     ? [toGuess({ file, text: applyEdits(text, edits) })]
     : [];
-}
-
-/** Whether lines behind a condition still belong to the item above them. Without it, they would join its neighbour. */
-function continuesItem(followingText: string, dashColumn: number): boolean {
-  const isContent = (line: string): boolean => !/^(?:#|\{\{-? ?(?:if|with|range|else|end)\b|$)/.test(line.trim());
-  return (followingText.split("\n").find(isContent)?.search(/\S/) ?? 0) > dashColumn;
 }
