@@ -37,15 +37,16 @@ export function withoutOverrideComments(text: string): string {
   return text.replace(/^ *# (?:Keeps a change|Digest of the base's own value:) .*\r?\n/gm, "");
 }
 
-/** What a chart value hides: the same key in an earlier values file, or what an empty one falls back to. */
-export type HiddenSource = "the default" | "appVersion";
+/** What a chart value hides: the same key in an earlier values file, or what the template falls back to without it. */
+export type HiddenSource = "the default" | "appVersion" | `.Values.${string}`;
 
 export interface OverrideMark {
   readonly source: HiddenSource;
   readonly digest: string;
 }
 
-const markPattern = /# Keeps a live change\. Digest of (the default|appVersion): ([\da-f]{8})(?=\r?$)/m;
+const markPattern =
+  /# Keeps a live change\. Digest of (the default|appVersion|\.Values\.[\w./-]+): ([\da-f]{8})(?=\r?$)/m;
 
 /** The comment at the end of a chart value's line, where it goes if the line is deleted. */
 export function composeOverrideMark({ source, digest }: OverrideMark): string {

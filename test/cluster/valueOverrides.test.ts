@@ -74,6 +74,23 @@ test.each([
   expect(await project.kubectl(readPod)).toContain(third.replaceAll('"', ""));
 });
 
+test("a value that takes the place of another one warns at the edit of that one", async () => {
+  const container =
+    "          livenessProbe:\n            tcpSocket:\n              port: {{ default .Values.service.port .Values.port }}";
+  const service =
+    "apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  ports:\n    - port: {{ .Values.service.port }}\n";
+  const files = {
+    ...createChart("port: 0\nservice:\n  port: 4141\n", { container }),
+    "templates/service.yaml": service,
+  };
+  const project = await keepHotfix(patchContainer("replace", "/livenessProbe/tcpSocket/port", 4142), { chart: files });
+  expect(project.read("prod.yaml")).toContain("port: 4142 # Keeps a live change. Digest of .Values.service.port");
+  project.edit("web/values.yaml", "4141", "4143");
+  expect(await project.listWarnings()).toEqual(["web/values.yaml:3: This edit won't reach web, which pins port"]);
+  await project.fix("web/values.yaml", "drop-patch");
+  expect(project.read("prod.yaml")).toBe("team: books\n");
+});
+
 test("a default that catches up with the hotfix needs no warning", async () => {
   const project = await keepHotfix(setMemory);
   project.edit("web/values.yaml", "64Mi", "1Gi");

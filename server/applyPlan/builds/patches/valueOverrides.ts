@@ -1,4 +1,4 @@
-/** Reports a chart value that a fix has written, once it hides an edit of the user's own default or `appVersion`. */
+/** Reports a chart value that a fix has written, once it hides an edit of another value of the user's or of `appVersion`. */
 
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -32,14 +32,21 @@ function listValuesAt(rendering: Rendering, keys: readonly string[]): readonly G
   return listLayeredValues(rendering).filter((value) => equalValues(value.keys, keys));
 }
 
+export function nameValue(keys: readonly string[]): HiddenSource {
+  return `.Values.${keys.join(".")}`;
+}
+
 /** What would count without a value. Undefined unless a file of the user's sets it. */
 export function findHiddenValue(
   { release, rendering }: RenderedUnit,
   { keys, file }: ValueInFile,
   source: HiddenSource,
 ): GivenValue | undefined {
-  if (source === "the default") {
-    const hidden = listValuesAt(rendering, keys).findLast((value) => value.file !== file);
+  if (source !== "appVersion") {
+    const hidden =
+      source === "the default"
+        ? listValuesAt(rendering, keys).findLast((value) => value.file !== file)
+        : listLayeredValues(rendering).findLast((value) => nameValue(value.keys) === source);
     return hidden !== undefined && rendering.files.has(hidden.file) ? hidden : undefined;
   }
   const chartFile = path.join(release?.chart ?? "", "Chart.yaml");
@@ -119,7 +126,7 @@ function dropValue(build: UnitBuild, override: MarkedValue): string | undefined 
   const keysInFile = [...findKeyPathAtOffset(document.root, range.start - document.start), ...keys.slice(-1)];
   // Values inside a string, as Argo CD has them, cannot be reached by these keys.
   if (valueAtKeyPath(document.value, keysInFile) === undefined) return undefined;
-  return mark.source === "appVersion" && findHiddenValue(build, override, "the default") === undefined
+  return mark.source !== "the default" && findHiddenValue(build, override, "the default") === undefined
     ? setValueInYamlText(text, range.start, keysInFile, "")
     : removeValueFromYamlText(text, range.start, keysInFile);
 }

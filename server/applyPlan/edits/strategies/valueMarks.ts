@@ -1,14 +1,20 @@
 /** Marks the chart values that a fix writes over one of the user's, so that `stale-patch` notices an edit which they hide. */
 
-import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { endOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../../../shared/manifest/model.ts";
-import { composeOverrideMark, type OverrideMark } from "../../../../shared/manifest/overrideComments.ts";
+import {
+  composeOverrideMark,
+  type HiddenSource,
+  type OverrideMark,
+} from "../../../../shared/manifest/overrideComments.ts";
 import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { isBlockScalar } from "../../../../shared/yaml/node.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
-import type { LocatedValue } from "../../../desiredState/render/public.ts";
+import type { GivenValue, LocatedValue } from "../../../desiredState/render/public.ts";
 import {
   getFields,
   listItems,
@@ -17,7 +23,7 @@ import {
   parseIfValid,
   parseInlineDocuments,
 } from "../../../desiredState/render/public.ts";
-import { createOverrideMark, findHiddenValue } from "../../builds/patches/valueOverrides.ts";
+import { createOverrideMark, findHiddenValue, nameValue } from "../../builds/patches/valueOverrides.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import { listValueChanges, type RenderedObjectFix } from "../renderedFix.ts";
 import { locateReleaseValues, type YamlLocation } from "./valuesLocation.ts";
@@ -89,22 +95,39 @@ function findMark(
   file: string,
   { keys, located: { value }, before }: WrittenValue,
 ): OverrideMark | undefined {
-  const hidden = before === undefined ? findHiddenValue(unit, { keys, file }, "the default") : undefined;
+  const find = (source: HiddenSource): GivenValue | undefined => findHiddenValue(unit, { keys, file }, source);
+  const replacedSource = listFallbacks(change, keys).find((source) => {
+    const fallback = find(source);
+    return fallback !== undefined && takesPlaceOf(change, String(value), String(fallback.value));
+  });
+  const byDefault = before === undefined ? find("the default") : undefined;
+  const hidesDefault = byDefault !== undefined && (isList(value) || !isUnset(byDefault.value));
+  // A default that the field does not show, such as 0, only makes the template fall back.
+  const isShown = hidesDefault && takesPlaceOf(change, String(value), String(byDefault.value));
+  const source = isShown ? "the default" : (replacedSource ?? (hidesDefault ? "the default" : undefined));
+  const hidden = source && find(source);
   // A digest of a short secret could be searched for.
-  if (unit.rendering.privateInputs?.some((input) => input.file === hidden?.file)) return undefined;
-  if (hidden !== undefined && (isList(value) || !isUnset(hidden.value)))
-    return createOverrideMark("the default", hidden);
-  const version = findHiddenValue(unit, { keys, file }, "appVersion");
-  return version !== undefined && takesPlaceOf(change, String(value), String(version.value))
-    ? createOverrideMark("appVersion", version)
-    : undefined;
+  const isPrivate = unit.rendering.privateInputs?.some((input) => input.file === hidden?.file);
+  return source === undefined || isPrivate ? undefined : createOverrideMark(source, hidden);
+}
+
+/** What may have given the changed fields their values in place of the value at `keys`. */
+function listFallbacks({ object, fixedObject }: ObjectChange, keys: readonly string[]): readonly HiddenSource[] {
+  const otherValues = listValueChanges(object.value, fixedObject, []).flatMap((changed) => {
+    const path = object.sources.get(toJsonPointer(changed.keys))?.chartValue?.path;
+    const fitsComment = path?.every((key) => /^[\w./-]+$/.test(key));
+    return path !== undefined && fitsComment && !equalValues(path, keys) ? nameValue(path) : [];
+  });
+  return [...otherValues, "appVersion"];
 }
 
 /** Whether a changed field has `written` where it had `replaced`. */
 function takesPlaceOf({ object, fixedObject }: ObjectChange, written: string, replaced: string): boolean {
-  return listValueChanges(object.value, fixedObject, []).some(({ keys, value }) => {
-    const rendered = valueAtKeyPath(object.value, keys);
-    if (typeof value !== "string" || typeof rendered !== "string" || !value.includes(written)) return false;
-    return rendered.endsWith(replaced + value.slice(value.lastIndexOf(written) + written.length));
+  return listValueChanges(object.value, fixedObject, []).some(({ keys, value = null }) => {
+    const rendered = valueAtKeyPath(object.value, keys) ?? null;
+    if (isCollection(value) || isCollection(rendered)) return false;
+    const text = String(value);
+    const position = text.lastIndexOf(written);
+    return position >= 0 && String(rendered).endsWith(replaced + text.slice(position + written.length));
   });
 }
