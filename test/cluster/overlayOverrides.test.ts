@@ -128,6 +128,23 @@ test("a patch warns at the edited line, and can be dropped", async () => {
   expect(read(overlayFile)).toBe(overlay);
 });
 
+test("a second hotfix of a generated text goes into the patch of the first", async () => {
+  const files = {
+    "base/kustomization.yaml": "resources: [web.yaml]\nconfigMapGenerator:\n- name: settings\n  files: [app.conf]\n",
+    "base/app.conf": "port=80\nmode=plain\n",
+  };
+  const { kubectl, run, read } = await keepHotfix(setImage, files);
+  for (const line of ["retries=1", "retries=2"]) {
+    const name = /prod-settings-\w+/.exec(await kubectl("kustomize prod"))?.[0];
+    const patch = { data: { "app.conf": `${files["base/app.conf"]}${line}\n` } };
+    await kubectl(`patch configmap/${name} -p ${JSON.stringify(patch)}`);
+    const { code, stderr } = await run("resolve -k prod --choose data.app.conf=take-theirs --write");
+    expect(code, stderr).toBe(0);
+    await kubectl("apply -k prod");
+  }
+  expect(read(overlayFile).match(/retries=\d/g)).toEqual(["retries=2"]);
+});
+
 test("a patch whose item has moved fails at the list, and is pointed at it again", async () => {
   const operation = { op: "add", path: "/spec/template/spec/tolerations/1/effect", value: "NoSchedule" };
   const { kubectl, edit } = await keepHotfix(`patch deploy/prod-web --type=json -p ${JSON.stringify([operation])}`);

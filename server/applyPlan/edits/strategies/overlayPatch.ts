@@ -136,16 +136,22 @@ function selectObject(fix: OverlayChanges, overlay: LocatedYamlValue): Selection
   };
 }
 
-/** Builds the header for an object of a generator. Patches run before kustomize appends the hash to its name. */
+/**
+ * Builds the header for an object of a generator. Patches run before kustomize appends the hash to its name. Once a patch
+ * has changed such an object, it is traced to that patch, whose header then serves.
+ */
 function buildGeneratorHeader({ build, object, snapshot }: OverlayChanges): Value | undefined {
   const origin = unwrapRemoteBaseSource(object.sources.get(""));
   const document = origin && parseYamlDocumentAt(build.rendering.files.get(origin.file) ?? "", origin.value.start);
   if (origin === undefined || document?.root === undefined) return undefined;
   const keys = findKeyPathAtOffset(document.root, origin.value.start - document.start).slice(0, 2);
-  const generator = valueAtKeyPath(document.value, keys);
-  const name = stringAt(generator, "name");
-  if (name === undefined || !["configMapGenerator", "secretGenerator"].includes(String(keys[0]))) return undefined;
-  const namespace = stringAt(generator, "namespace");
+  const entry = valueAtKeyPath(document.value, keys);
+  const patchText = (valueAt(entry, "target") === undefined && stringAt(entry, "patch")) || "";
+  const isGenerator = ["configMapGenerator", "secretGenerator"].includes(String(keys[0]));
+  const metadata = isGenerator ? entry : valueAt(parseYamlDocumentAt(patchText, patchText.length)?.value, "metadata");
+  const name = stringAt(metadata, "name");
+  if (name === undefined) return undefined;
+  const namespace = stringAt(metadata, "namespace");
   const { apiVersion, kind } = snapshot.object;
   return fromPlainJson({ apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } });
 }
