@@ -208,6 +208,25 @@ describe("a text from structured values", () => {
   });
 });
 
+test.each([
+  ["removed", ""],
+  ["changed", "  retry off\n"],
+  ["followed by a new one", "  retry on\n  gzip on\n"],
+])("a line that a value repeats is %s at the right place", async (_, lines) => {
+  const printOutputs = (second: string): string => `[kube]\n  retry on\n[host]\n${second}[end]\n`;
+  const template =
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: app\ndata:\n  app.conf: |\n    [service]\n    {{- .Values.outputs | nindent 4 }}\n";
+  const { kubectl, run, read } = await installProject({
+    chart: {
+      "values.yaml": `outputs: ${JSON.stringify(printOutputs("  retry on\n"))}\n`,
+      "templates/app.yaml": template,
+    },
+  });
+  await kubectl(patchText("app", "app.conf", `[service]\n${printOutputs(lines)}`));
+  expect(await run(takeTheirs)).toMatchObject({ code: 0 });
+  expect(read("prod.yaml")).toBe(`team: books\noutputs: |\n${printOutputs(lines).replace(/^(?=.)/gm, "  ")}`);
+});
+
 test("a vendor's post-renderer is in the menu only for want of a lighter choice", async () => {
   const chart = createChart("folder: /a\n", { container: "          workingDir: {{ .Values.folder }}" });
   const { kubectl, run } = await installProject({ chart });

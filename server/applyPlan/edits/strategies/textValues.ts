@@ -20,8 +20,10 @@ interface TextField extends ChartObject {
 interface LineEdit {
   readonly rendered: string | undefined;
   readonly wanted: string | undefined;
-  /** The rendered lines before and after a new one. */
-  readonly neighbours: readonly string[];
+  /** The whole rendered text. */
+  readonly lines: readonly string[];
+  /** The index of the rendered line, or of the one after a new line. */
+  readonly position: number;
 }
 
 /** One way to make a line's edit. Several lines may come from one value, so it takes that value as edited so far. */
@@ -31,6 +33,7 @@ interface LineSource {
 }
 
 const maxLineEdits = 8;
+const contextLines = 20;
 /** Limits the values that are tried for one line, since each takes a run of Helm. */
 const maxSourcesPerLine = 4;
 
@@ -70,18 +73,20 @@ function compareTexts(rendered: string, wanted: string): readonly LineEdit[] {
   const lines = rendered.split("\n");
   const withoutBreak = (line: string | undefined): string | undefined => line?.replace(/\r?\n$/, "");
   return listLineChanges(rendered, wanted).flatMap(({ before, after }) => {
-    const around = [lines[before.start + before.lines.length - 1], lines[before.start + before.lines.length]];
     return Array.from({ length: Math.max(before.lines.length, after.lines.length) }, (_, index) => ({
       rendered: withoutBreak(before.lines[index]),
       wanted: withoutBreak(after.lines[index]),
-      neighbours: around.filter((line) => line !== undefined),
+      lines,
+      position: before.start + Math.min(index, before.lines.length),
     }));
   });
 }
 
 /** Lists the values that may print the line, those that the user already sets first. */
 function listLineSources(known: KnownValues, edit: LineEdit): readonly LineSource[] {
-  const anchors = (edit.rendered === undefined ? edit.neighbours : [edit.rendered]).filter((line) => line.trim());
+  const { rendered, lines, position } = edit;
+  const neighbours = lines.slice(Math.max(0, position - 1), position + 1);
+  const anchors = (rendered === undefined ? neighbours : [rendered]).filter((line) => line.trim());
   return anchors
     .flatMap((anchor) => {
       const isNamed = (keys: ValueKeys): boolean => simplify(anchor).includes(simplify(keys.at(-1) ?? ""));
@@ -145,14 +150,27 @@ function listScalarSources(keys: ValueKeys, value: Value, { rendered, wanted }: 
 }
 
 /** Edits a value of several lines, which the template has indented into a larger text. */
-function editOwnLine(text: string, anchor: string, { rendered, wanted, neighbours }: LineEdit): string {
+function editOwnLine(text: string, anchor: string, edit: LineEdit): string {
+  const { rendered, wanted, position } = edit;
   const lines = text.split("\n");
-  const index = lines.findIndex((line) => line.trim() === anchor.trim());
-  if (index < 0) return text;
+  const followsAnchor = rendered === undefined && anchor === edit.lines[position - 1];
+  const index = findSameLine(lines, edit.lines, position - Number(followsAnchor));
+  if (index === undefined) return text;
   const addedIndent = Math.max(0, anchor.search(/\S/) - (lines[index] ?? "").search(/\S/));
   const newLines = wanted === undefined ? [] : [wanted.slice(Math.min(addedIndent, Math.max(0, wanted.search(/\S/))))];
   if (rendered !== undefined) return lines.toSpliced(index, 1, ...newLines).join("\n");
-  return lines.toSpliced(anchor === neighbours[0] ? index + 1 : index, 0, ...newLines).join("\n");
+  return lines.toSpliced(index + Number(followsAnchor), 0, ...newLines).join("\n");
+}
+
+/** Finds a rendered line in a value. If the value repeats it, the lines around it decide. */
+function findSameLine(own: readonly string[], rendered: readonly string[], position: number): number | undefined {
+  const isAlike = (index: number, distance: number): boolean =>
+    own[index + distance] !== undefined && own[index + distance]?.trim() === rendered[position + distance]?.trim();
+  const distances = Array.from({ length: 2 * contextLines + 1 }, (_, index) => index - contextLines);
+  return [...own.keys()]
+    .filter((index) => isAlike(index, 0))
+    .map((index) => ({ index, likeness: distances.filter((distance) => isAlike(index, distance)).length }))
+    .sort((a, b) => b.likeness - a.likeness)[0]?.index;
 }
 
 function combineSources(known: KnownValues, sources: readonly LineSource[]): Guess {
