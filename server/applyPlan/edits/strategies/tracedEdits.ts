@@ -15,6 +15,7 @@ import { listDeclaringFileEdits } from "./declaringFile.ts";
 import { writeImageEntry } from "./imageEntry.ts";
 import { computeSourceFileEdits } from "./inPlace.ts";
 import { writeFixAsOverlayPatch, writeOverlayJsonPatch, writeOverlayPatch } from "./overlayPatch.ts";
+import { locateReleaseValues } from "./valuesLocation.ts";
 import { writeFixAsChartValues } from "./valuesOverride.ts";
 
 /**
@@ -36,7 +37,11 @@ export function listTracedEdits(change: PendingChange): readonly Candidate[] {
   };
   const changes = listValueChanges(object.value, fixedObject, []);
   const fix: RenderedObjectFix = { analysis, build: editedBuild, object, snapshot, fixedObject, changes };
+  const isChartDefault = changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.chartValue?.isChartDefault);
+  const valuesFile = unit.release && locateReleaseValues(unit, unit.release)?.file;
   const sourceEdits = [...files].flatMap(([file, text]) => {
+    // A default serves every release. A later strategy tries the values that no override is derived for, such as false.
+    if (isChartDefault && valuesFile !== undefined && file !== valuesFile) return [];
     // A ConfigMap of variables may serve any unit in the cluster.
     const mayServeOthers = !isChart && unit.rendering.outside?.has(file) && file !== build.deployer?.file;
     const edits =
@@ -58,9 +63,7 @@ export function listTracedEdits(change: PendingChange): readonly Candidate[] {
   const patches = mayPatch
     ? [writeOverlayPatch(overrideFix, files, true), writeOverlayJsonPatch(overrideFix, files)]
     : [];
-  const prefersOverride =
-    changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.chartValue?.isChartDefault) ||
-    inPlaceEdits.some(({ file }) => build.isUsedByUndeployedOverlay(file));
+  const prefersOverride = isChartDefault || inPlaceEdits.some(({ file }) => build.isUsedByUndeployedOverlay(file));
   const lastPatches = patches.filter((patch) => patch !== undefined);
   const edits = prefersOverride
     ? [...overrides, ...lastPatches, ...inPlaceEdits]
