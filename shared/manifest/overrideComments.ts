@@ -38,7 +38,7 @@ export function withoutOverrideComments(text: string): string {
 }
 
 /** What a chart value hides: the same key in an earlier values file, or what the template falls back to without it. */
-export type HiddenSource = "the default" | "appVersion" | `.Values.${string}`;
+export type HiddenSource = "the default" | "appVersion" | "version" | `.Values.${string}`;
 
 export interface OverrideMark {
   readonly source: HiddenSource;
@@ -46,7 +46,7 @@ export interface OverrideMark {
 }
 
 const markPattern =
-  /# Keeps a live change\. Digest of (the default|appVersion|\.Values\.[\w./-]+): ([\da-f]{8})(?=\r?$)/m;
+  /# Keeps a live change\. Digest of (the default|appVersion|version|\.Values\.[\w./-]+): ([\da-f]{8})(?=\r?$)/m;
 
 /** The comment at the end of a chart value's line, where it goes if the line is deleted. */
 export function composeOverrideMark({ source, digest }: OverrideMark): string {

@@ -91,6 +91,31 @@ test("a value that takes the place of another one warns at the edit of that one"
   expect(project.read("prod.yaml")).toBe("team: books\n");
 });
 
+test("a tag that takes the place of the chart's version warns at the next version", async () => {
+  const files = createChart('tag: ""\n', { image: "example.test/app:{{ .Values.tag | default .Chart.Version }}" });
+  const project = await keepHotfix("set image deploy/web app=example.test/app:hotfix", { chart: files });
+  project.edit("web/Chart.yaml", "\nversion: 1", "\nversion: 2");
+  expect(await project.listWarnings()).toEqual(["web/Chart.yaml:3: This edit won't reach web, which pins tag"]);
+});
+
+test("a value in place of a null is watched", async () => {
+  const project = await keepHotfix(setMemory, { values: "resources:\n  limits:\n    memory: null\n" });
+  project.edit("web/values.yaml", "64Mi", "128Mi");
+  expect(await project.listWarnings()).toEqual([expect.stringContaining("pins resources.limits.memory")]);
+});
+
+test.each([
+  ["false", "/securityContext/runAsNonRoot", false],
+  ["0", "/securityContext/runAsGroup", 0],
+])("%s goes into the release's values, and leaves the default to other releases", async (_, pointer, value) => {
+  const defaults = "security:\n  runAsNonRoot: true\n  runAsGroup: 1000\n";
+  const container = "          securityContext:\n            {{- toYaml .Values.security | nindent 12 }}";
+  const files = createChart(defaults, { container });
+  const project = await keepHotfix(patchContainer("replace", pointer, value), { chart: files });
+  expect(project.read("web/values.yaml")).toBe(defaults);
+  expect(project.read("prod.yaml")).toContain(`${pointer.split("/").at(-1)}: ${value} #`);
+});
+
 test("a default that catches up with the hotfix needs no warning", async () => {
   const project = await keepHotfix(setMemory);
   project.edit("web/values.yaml", "64Mi", "1Gi");

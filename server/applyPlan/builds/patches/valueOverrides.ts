@@ -1,4 +1,4 @@
-/** Reports a chart value that a fix has written, once it hides an edit of another value of the user's or of `appVersion`. */
+/** Reports a chart value that a fix has written, once it hides an edit of another value of the user's or of a version in Chart.yaml. */
 
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -42,7 +42,7 @@ export function findHiddenValue(
   { keys, file }: ValueInFile,
   source: HiddenSource,
 ): GivenValue | undefined {
-  if (source !== "appVersion") {
+  if (source !== "appVersion" && source !== "version") {
     const hidden =
       source === "the default"
         ? listValuesAt(rendering, keys).findLast((value) => value.file !== file)
@@ -51,7 +51,7 @@ export function findHiddenValue(
   }
   const chartFile = path.join(release?.chart ?? "", "Chart.yaml");
   const [metadata] = parseDocumentsIfValid(chartFile, rendering.files.get(chartFile) ?? "");
-  const version = getFields(metadata).get("appVersion");
+  const version = getFields(metadata).get(source);
   return version && { keys, value: version.value, file: chartFile, range: locateValue(version).value };
 }
 

@@ -100,7 +100,8 @@ function findMark(
     const fallback = find(source);
     return fallback !== undefined && takesPlaceOf(change, String(value), String(fallback.value));
   });
-  const byDefault = before === undefined ? find("the default") : undefined;
+  // A null is what Remove has left of an earlier hotfix.
+  const byDefault = before === "" ? undefined : find("the default");
   const hidesDefault = byDefault !== undefined && (isList(value) || !isUnset(byDefault.value));
   // A default that the field does not show, such as 0, only makes the template fall back.
   const isShown = hidesDefault && takesPlaceOf(change, String(value), String(byDefault.value));
@@ -118,7 +119,7 @@ function listFallbacks({ object, fixedObject }: ObjectChange, keys: readonly str
     const fitsComment = path?.every((key) => /^[\w./-]+$/.test(key));
     return path !== undefined && fitsComment && !equalValues(path, keys) ? nameValue(path) : [];
   });
-  return [...otherValues, "appVersion"];
+  return [...otherValues, "appVersion", "version"];
 }
 
 /** Whether a changed field has `written` where it had `replaced`. */
