@@ -19,6 +19,8 @@ const tables = ["test/cluster/tables/*.test.ts"];
 
 const common = {
   env: {
+    // Helm and kubectl start thousands of times, and spend a third of each start on collecting garbage.
+    GOGC: "400",
     // Schemas are cached here, not in the developer's own cache folder.
     XDG_CACHE_HOME: join(tmpdir(), "field-ownership-test-cache"),
     // The programs stay where the global setup built them.
