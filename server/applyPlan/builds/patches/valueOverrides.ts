@@ -1,4 +1,4 @@
-/** Reports a chart value that a fix has written, once it hides an edit of another value of the user's or of a version in Chart.yaml. */
+/** Reports a chart value that a fix has written, once it hides the user's edit of another value or of Chart.yaml. */
 
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";

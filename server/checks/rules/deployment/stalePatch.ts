@@ -5,7 +5,8 @@ import type { UnitRule } from "../rule.ts";
  * [post-renderer](../helm.md#deploy-with-the-post-renderer), no longer does what it was written for:
  *
  * - It hides a change. The base, the chart or your values now give its field another value, which will not arrive. In
- *   your values, it hides an edit of your own chart's default, `appVersion` or `version`, of an earlier values file, or of a value that the template used before.
+ *   your values, it hides an edit of your own chart's default, `appVersion` or `version`, of an earlier values file,
+ *   or of a value that the template used before.
  * - It matches no object or image, so the change that it kept is lost.
  * - It addresses a list item by position, and another item is there now.
  * - The post-renderer makes the chart's output pass through kustomize, which changes an unquoted date, `yes` or `no` in
