@@ -91,7 +91,7 @@ test("the narrower of two values takes a hotfix", async () => {
   await project.helm("install web chart --create-namespace -f prod.yaml");
   await project.kubectl("set env deploy/web POOL=large");
   expect(await project.resolve(`${chartInputs} --choose-all kubectl-set=take-theirs`)).toEqual({
-    "prod.yaml": "stage: prod\nweb:\n  pool: large\n",
+    "prod.yaml": "stage: prod\nweb:\n  pool: large # Keeps a live change. Digest of .Values.pool: 6580b0a3\n",
   });
   await project.helm("upgrade web chart -f prod.yaml");
 });
