@@ -40,21 +40,30 @@ export function withoutOverrideComments(text: string): string {
 /** What a chart value hides: the same key in an earlier values file, or what the template falls back to without it. */
 export type HiddenSource = "the default" | "appVersion" | "version" | `.Values.${string}`;
 
-export interface OverrideMark {
+export interface HiddenDigest {
   readonly source: HiddenSource;
   readonly digest: string;
 }
 
-const markPattern =
-  /# Keeps a live change\. Digest of (the default|appVersion|version|\.Values\.[\w./-]+): ([\da-f]{8})(?=\r?$)/m;
+/** Has several entries if each of them may have given the field its value. */
+export type OverrideMark = readonly HiddenDigest[];
+
+const hiddenDigestPattern = / of (the default|appVersion|version|\.Values\.[\w./-]+): ([\da-f]{8})/g;
+const markPattern = new RegExp(
+  String.raw`# Keeps a live change\. Digest${hiddenDigestPattern.source}(?:,${hiddenDigestPattern.source})*(?=\r?$)`,
+  "m",
+);
 
 /** The comment at the end of a chart value's line, where it goes if the line is deleted. */
-export function composeOverrideMark({ source, digest }: OverrideMark): string {
-  return `# Keeps a live change. Digest of ${source}: ${digest}`;
+export function composeOverrideMark(mark: OverrideMark): string {
+  return `# Keeps a live change. Digest ${mark.map(({ source, digest }) => `of ${source}: ${digest}`).join(", ")}`;
 }
 
 /** The first such comment in a text. */
 export function findOverrideMark(text: string): OverrideMark | undefined {
-  const [, source, digest] = markPattern.exec(text) ?? [];
-  return digest === undefined ? undefined : { source: source as HiddenSource, digest };
+  return markPattern
+    .exec(text)?.[0]
+    .matchAll(hiddenDigestPattern)
+    .map(([, source, digest = ""]) => ({ source: source as HiddenSource, digest }))
+    .toArray();
 }

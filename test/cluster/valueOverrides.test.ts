@@ -98,6 +98,30 @@ test("a tag that takes the place of the chart's version warns at the next versio
   expect(await project.listWarnings()).toEqual(["web/Chart.yaml:3: This edit won't reach web, which pins tag"]);
 });
 
+test.each([
+  ["the version", ".Values.tag | default .Chart.Version", ["version"]],
+  ["appVersion", ".Values.tag | default .Chart.AppVersion", ["appVersion"]],
+  ["a helper", 'include "tag" .', ["version", "appVersion"]],
+])("of two equal versions, a tag from %s watches each that it may show", async (_, action, watched) => {
+  const metadata = "apiVersion: v2\nname: web\nversion: 1.0.0\nappVersion: 1.0.0\n";
+  const files = {
+    ...createChart('tag: ""\n', { image: `example.test/app:{{ ${action} }}` }),
+    "Chart.yaml": metadata,
+    "templates/_helpers.tpl": '{{- define "tag" }}{{ .Values.tag | default .Chart.Version }}{{ end }}\n',
+  };
+  const project = await keepHotfix("set image deploy/web app=example.test/app:hotfix", { chart: files });
+  expect(await project.listWarnings()).toEqual([]);
+  for (const [index, name] of ["version", "appVersion"].entries()) {
+    project.write("web/Chart.yaml", metadata.replace(`\n${name}: 1`, `\n${name}: 2`));
+    const warning = `web/Chart.yaml:${index + 3}: This edit won't reach web, which pins tag`;
+    expect(await project.listWarnings()).toEqual(watched.includes(name) ? [warning] : []);
+  }
+  project.write("web/Chart.yaml", metadata.replaceAll("1.0.0", "3.0.0"));
+  expect(await project.listWarnings()).toHaveLength(1);
+  await project.fix("web/Chart.yaml", "keep-patch");
+  expect(await project.listWarnings()).toEqual([]);
+});
+
 test("a value in place of a null is watched", async () => {
   const project = await keepHotfix(setMemory, { values: "resources:\n  limits:\n    memory: null\n" });
   project.edit("web/values.yaml", "64Mi", "128Mi");

@@ -8,6 +8,7 @@ import { clipToFirstLine } from "../../../../shared/manifest/model.ts";
 import {
   composeOverrideMark,
   findOverrideMark,
+  type HiddenDigest,
   type HiddenSource,
   type OverrideMark,
 } from "../../../../shared/manifest/overrideComments.ts";
@@ -55,7 +56,7 @@ export function findHiddenValue(
   return version && { keys, value: version.value, file: chartFile, range: locateValue(version).value };
 }
 
-export function createOverrideMark(source: HiddenSource, hidden: GivenValue | undefined): OverrideMark {
+export function digestHiddenValue(source: HiddenSource, hidden: GivenValue | undefined): HiddenDigest {
   return { source, digest: digestHiddenValues([hidden?.value ?? null]) };
 }
 
@@ -72,12 +73,12 @@ export function listStaleValues(build: UnitBuild): readonly UnitFindingDraft[] {
     const text = rendering.files.get(override.file) ?? "";
     const mark = findOverrideMark(text.slice(override.range.start, endOfLine(text, override.range.start)));
     if (mark === undefined || listValuesAt(rendering, override.keys).at(-1) !== override) return [];
-    const hidden = findHiddenValue(build, override, mark.source);
-    const currentMark = createOverrideMark(mark.source, hidden);
-    const isAlike = hidden !== undefined && equalValues(hidden.value, override.value);
-    return currentMark.digest === mark.digest || isAlike
-      ? []
-      : reportHiddenEdit(build, { ...override, text, mark }, hidden, currentMark);
+    const edit = mark.find(({ source, digest }) => {
+      const hidden = findHiddenValue(build, override, source);
+      const isAlike = hidden !== undefined && equalValues(hidden.value, override.value);
+      return !isAlike && digestHiddenValue(source, hidden).digest !== digest;
+    });
+    return edit === undefined ? [] : reportHiddenEdit(build, { ...override, text, mark }, edit.source);
   });
 }
 
@@ -87,13 +88,10 @@ interface MarkedValue extends GivenValue {
   readonly mark: OverrideMark;
 }
 
-function reportHiddenEdit(
-  build: UnitBuild,
-  override: MarkedValue,
-  hidden: GivenValue | undefined,
-  currentMark: OverrideMark,
-): UnitFindingDraft {
+function reportHiddenEdit(build: UnitBuild, override: MarkedValue, editedSource: HiddenSource): UnitFindingDraft {
   const { file, text, keys, range, mark } = override;
+  const hidden = findHiddenValue(build, override, editedSource);
+  const currentMark = mark.map(({ source }) => digestHiddenValue(source, findHiddenValue(build, override, source)));
   const name = keys.join(".");
   const { line } = createLineIndex(text).positionAt(range.start);
   const remarked = replaceMark(override, ` ${composeOverrideMark(currentMark)}`);
@@ -105,7 +103,7 @@ function reportHiddenEdit(
   return {
     rule: stalePatch,
     verdict: "note",
-    detail: `${hidden ? "This edit" : `The removal of ${mark.source}`} won't reach ${build.name}, which pins ${name}`,
+    detail: `${hidden ? "This edit" : `The removal of ${editedSource}`} won't reach ${build.name}, which pins ${name}`,
     advice: `To let it through, drop ${name} in ${path.basename(file)}:${line + 1}, which loses the change that it keeps. To have both, write the edit there too`,
     fixes: fixes.map((fix) => ({ ...fix, file: { path: file, text } })),
     file: place.file,
@@ -126,7 +124,8 @@ function dropValue(build: UnitBuild, override: MarkedValue): string | undefined 
   const keysInFile = [...findKeyPathAtOffset(document.root, range.start - document.start), ...keys.slice(-1)];
   // Values inside a string, as Argo CD has them, cannot be reached by these keys.
   if (valueAtKeyPath(document.value, keysInFile) === undefined) return undefined;
-  return mark.source !== "the default" && findHiddenValue(build, override, "the default") === undefined
+  const hidesDefault = mark.some(({ source }) => source === "the default");
+  return !hidesDefault && findHiddenValue(build, override, "the default") === undefined
     ? setValueInYamlText(text, range.start, keysInFile, "")
     : removeValueFromYamlText(text, range.start, keysInFile);
 }

@@ -4,7 +4,7 @@ import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
-import { endOfLine } from "../../../../shared/manifest/lineIndex.ts";
+import { endOfLine, startOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../../../shared/manifest/model.ts";
 import {
   composeOverrideMark,
@@ -12,6 +12,7 @@ import {
   type OverrideMark,
 } from "../../../../shared/manifest/overrideComments.ts";
 import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { capitalize } from "../../../../shared/util/text.ts";
 import { isBlockScalar } from "../../../../shared/yaml/node.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
 import type { GivenValue, LocatedValue } from "../../../desiredState/render/public.ts";
@@ -23,7 +24,7 @@ import {
   parseIfValid,
   parseInlineDocuments,
 } from "../../../desiredState/render/public.ts";
-import { createOverrideMark, findHiddenValue, nameValue } from "../../builds/patches/valueOverrides.ts";
+import { digestHiddenValue, findHiddenValue, nameValue } from "../../builds/patches/valueOverrides.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import { listValueChanges, type RenderedObjectFix } from "../renderedFix.ts";
 import { locateReleaseValues, type YamlLocation } from "./valuesLocation.ts";
@@ -96,30 +97,48 @@ function findMark(
   { keys, located: { value }, before }: WrittenValue,
 ): OverrideMark | undefined {
   const find = (source: HiddenSource): GivenValue | undefined => findHiddenValue(unit, { keys, file }, source);
-  const replacedSource = listFallbacks(change, keys).find((source) => {
+  const isReplaced = (source: HiddenSource): boolean => {
     const fallback = find(source);
     return fallback !== undefined && takesPlaceOf(change, String(value), String(fallback.value));
-  });
+  };
+  const replacedValue = listOtherValues(change, keys).find(isReplaced);
+  const replaced = replacedValue === undefined ? listPrintedVersions(unit, change).filter(isReplaced) : [replacedValue];
   // A null is what Remove has left of an earlier hotfix.
   const byDefault = before === "" ? undefined : find("the default");
   const hidesDefault = byDefault !== undefined && (isList(value) || !isUnset(byDefault.value));
   // A default that the field does not show, such as 0, only makes the template fall back.
   const isShown = hidesDefault && takesPlaceOf(change, String(value), String(byDefault.value));
-  const source = isShown ? "the default" : (replacedSource ?? (hidesDefault ? "the default" : undefined));
-  const hidden = source && find(source);
+  const sources = isShown || (hidesDefault && replaced.length === 0) ? (["the default"] as const) : replaced;
   // A digest of a short secret could be searched for.
-  const isPrivate = unit.rendering.privateInputs?.some((input) => input.file === hidden?.file);
-  return source === undefined || isPrivate ? undefined : createOverrideMark(source, hidden);
+  const mark = sources
+    .filter((source) => !unit.rendering.privateInputs?.some((input) => input.file === find(source)?.file))
+    .map((source) => digestHiddenValue(source, find(source)));
+  return mark.length === 0 ? undefined : mark;
 }
 
-/** What may have given the changed fields their values in place of the value at `keys`. */
-function listFallbacks({ object, fixedObject }: ObjectChange, keys: readonly string[]): readonly HiddenSource[] {
-  const otherValues = listValueChanges(object.value, fixedObject, []).flatMap((changed) => {
+/** The versions of Chart.yaml that the changed fields may show. A line that calls a helper does not tell which. */
+function listPrintedVersions(
+  { rendering }: RenderedUnit,
+  { object, fixedObject }: ObjectChange,
+): readonly HiddenSource[] {
+  const lines = listValueChanges(object.value, fixedObject, []).flatMap((changed) => {
+    const source = object.sources.get(toJsonPointer(changed.keys));
+    const place = source?.writtenBy ?? source;
+    const text = place && rendering.files.get(place.file);
+    return place && text ? text.slice(startOfLine(text, place.value.start), endOfLine(text, place.value.end)) : [];
+  });
+  const versions = ["appVersion", "version"] as const;
+  const named = versions.filter((name) => lines.some((line) => line.includes(`.Chart.${capitalize(name)}`)));
+  return named.length === 0 ? versions : named;
+}
+
+/** The values that have set the changed fields in place of the value at `keys`. */
+function listOtherValues({ object, fixedObject }: ObjectChange, keys: readonly string[]): readonly HiddenSource[] {
+  return listValueChanges(object.value, fixedObject, []).flatMap((changed) => {
     const path = object.sources.get(toJsonPointer(changed.keys))?.chartValue?.path;
     const fitsComment = path?.every((key) => /^[\w./-]+$/.test(key));
     return path !== undefined && fitsComment && !equalValues(path, keys) ? nameValue(path) : [];
   });
-  return [...otherValues, "appVersion", "version"];
 }
 
 /** Whether a changed field has `written` where it had `replaced`. */
