@@ -37,6 +37,7 @@ const { values: options, positionals } = parseArgs({
     shrink: { type: "string" },
     out: { type: "string", default: join(tmpdir(), "field-ownership-resolutions") },
     "random-names": { type: "boolean", default: false },
+    sequences: { type: "boolean", default: false },
     hunks: { type: "boolean", default: false },
     credentials: { type: "boolean", default: false },
     replay: { type: "boolean", default: false },
@@ -60,6 +61,7 @@ function listHistories(): readonly History[] {
   if (options.replay !== positionals.length > 0)
     throw new Error("--replay takes the folders of cases, and nothing else takes paths");
   if (options.folder.length > 0) return [];
+  if (options.sequences) throw new Error("--sequences needs --folder");
   if (options.replay) return positionals.map(readCase);
   const chosenTools = options.tool.map(parseTool);
   const first = parseCount("seed", options.seed);
@@ -140,7 +142,11 @@ function playAll(programs: Programs): Promise<number> {
   );
   return withStage(tools, programs, async (stage) => {
     if (options.folder.length > 0)
-      return playFolders(stage, options.folder, parseCount("seed", options.seed), parseCount("rounds", options.rounds));
+      return playFolders(stage, options.folder, {
+        seed: parseCount("seed", options.seed),
+        rounds: parseCount("rounds", options.rounds),
+        playsSequences: options.sequences,
+      });
     const start = performance.now();
     const play = (history: History): Promise<PlayedHistory> => slots.run(() => findMode(history).play(stage, history));
     const all = await Promise.all(

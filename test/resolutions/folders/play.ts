@@ -1,92 +1,27 @@
 /**
- * Plays rounds on one folder. Each makes hotfixes, keeps them by the product's choices, deploys, and then edits the
+ * Plays a round on one folder. It makes hotfixes, keeps them by the product's choices, deploys, and then edits the
  * sources where the fields were always set, and beside them.
  */
 
-import { basename } from "node:path";
 import type { Manifest } from "../../controllers/manifest.ts";
-import { type Random, randomFrom } from "../../world/disturbances.ts";
 import { findObject, isSameObject, toObjectName } from "../generate/manifests.ts";
 import { describeChange, judgeConsequences, listChanges } from "../judge/differences.ts";
-import type { FailureKind, Field, Finding, Intent, ResolveReport } from "../model.ts";
-import { overlaps, printPath, writeAt } from "../paths.ts";
-import { ProductFailure, toFailure } from "../play/history.ts";
-import { readObjects, toContent, updateObject } from "../play/objects.ts";
+import type { Field, Finding, Intent, ResolveReport } from "../model.ts";
+import { overlaps, printPath } from "../paths.ts";
+import { readObjects, toContent } from "../play/objects.ts";
 import { expandSharedParts } from "../play/sharedParts.ts";
-import { toError } from "../play/site.ts";
-import { listOptions } from "../play/steps.ts";
-import { describeHotfix, drawHotfix, type Hotfix, hasHotfix, type Leaf, listLeaves } from "./hotfixes.ts";
-import {
-  askProduct,
-  commitEarlier,
-  deployProject,
-  type Project,
-  renderProject,
-  runIn,
-  runProductOn,
-} from "./project.ts";
+import { deployOrThrow, followSteps, type Game, isOf, makeHotfixes, renderDrawnObjects } from "./game.ts";
+import { describeHotfix, type Hotfix, hasHotfix, type Leaf, listLeaves } from "./hotfixes.ts";
+import { askProduct, commitEarlier, deployProject, runIn, runProductOn } from "./project.ts";
 import { editSourceLine, findSourceLine, hasLaterValue, type SourceLine } from "./sourceLines.ts";
 
-export interface Tally {
-  /** The choices that were carried out, and those of them in a round without a failure. */
-  fixes: number;
-  fixesAsPromised: number;
-  /** The hotfixes that the product lists, and those of them that no choice writes into the files. */
-  hotfixes: number;
-  byHand: number;
-  laterEdits: number;
-  arrived: number;
-  warned: number;
-  /** One line for each failure, and each hotfix that is left to the user. */
-  readonly lines: string[];
-}
-
-export function createTally(): Tally {
-  return { fixes: 0, fixesAsPromised: 0, hotfixes: 0, byHand: 0, laterEdits: 0, arrived: 0, warned: 0, lines: [] };
-}
-
-const hotfixesPerRound = 4;
-const managers = ["kubectl-edit", "kubectl-patch", "kubectl-set"];
-const drawnKinds = /^(?:Deployment|StatefulSet|DaemonSet|CronJob|ConfigMap|Service|Ingress|HorizontalPodAutoscaler)$/;
-
-interface Game {
-  readonly project: Project;
-  readonly namespace: string;
-  readonly random: Random;
-  readonly tally: Tally;
-  /** The flags that the choices so far have asked for. */
-  readonly options: string[];
-}
-
-/** A step or a deployment that fails ends the folder, since later rounds would start from an unknown state. */
-export async function playFolder(project: Project, seed: number, rounds: number, tally: Tally): Promise<void> {
-  const game: Game = { project, namespace: basename(project.folder), random: randomFrom(seed), tally, options: [] };
-  try {
-    await deployOrThrow(game, [], "not-played");
-    for (let round = 1; round <= rounds; round++) await playRound(game, `r${round}`);
-  } catch (error) {
-    const { kind, text } = toFailure(error);
-    tally.lines.push(`${kind}: ${text}`);
-  }
-}
-
-async function deployOrThrow({ project, options }: Game, once: readonly string[], kind: FailureKind): Promise<void> {
-  const error = await deployProject(project, [...options, ...once]);
-  if (error !== undefined) throw new ProductFailure(kind, error);
-}
-
-async function playRound(game: Game, name: string): Promise<void> {
-  const { project, namespace, random, tally, options } = game;
-  const objects = (await renderProject(project, options))
-    .filter(({ kind }) => drawnKinds.test(kind))
-    .map((object) => ({ ...object, metadata: { namespace, ...object.metadata } }));
+export async function playRound(game: Game, name: string): Promise<void> {
+  const { project, random, tally, options } = game;
+  const objects = await renderDrawnObjects(game);
   const readLive = (): Promise<readonly Manifest[]> => readObjects(project.stage.cluster, objects);
   const hotfixes = await makeHotfixes(game, objects, name);
   const lines = await findLinesToEdit(game, hotfixes);
   const { fields } = expandSharedParts(await askProduct<ResolveReport>(project, ["resolve"], options));
-  const isOf = ({ object, path }: Pick<Hotfix, "object" | "path">, field: Field): boolean =>
-    isSameObject(toObjectName(object), field.object) &&
-    (field.fields ?? [field.path]).some((other) => overlaps(other, printPath(path)));
   const unlisted = await findUnlistedChoices(game, fields);
   const choices = fields.flatMap((field) => {
     const offered = (intent: Intent): boolean =>
@@ -108,16 +43,7 @@ async function playRound(game: Game, name: string): Promise<void> {
   const { steps, consequences } = await askProduct<ResolveReport>(project, ["resolve", "--write", ...flags], options);
   const fixCount = choices.filter(({ intent }) => intent !== "keep-mine").length;
   tally.fixes += fixCount;
-  for (const { command } of steps.filter((step) => step.kind === "command")) {
-    const error = toError(await runIn(project, ["sh", "-c", command]));
-    if (error !== undefined) throw new ProductFailure("step-fails", `${error} in: ${command}`);
-  }
-  options.push(...listOptions(steps, "later"));
-  await deployOrThrow(
-    game,
-    listOptions(steps, "first").filter((flag) => !options.includes(flag)),
-    "apply-fails",
-  );
+  await deployOrThrow(game, await followSteps(game, steps), "apply-fails");
   const after = await readLive();
   await commitEarlier(project);
   await deployOrThrow(game, [], "next-apply-fails");
@@ -165,30 +91,6 @@ async function findUnlistedChoices({ project, options }: Game, fields: readonly 
     if (code <= 1) found.push(field);
   }
   return found;
-}
-
-/** A draw that the server refuses, or that changes a field of an earlier one, is replaced by another. */
-async function makeHotfixes(
-  { project, random }: Game,
-  objects: readonly Manifest[],
-  name: string,
-): Promise<readonly Hotfix[]> {
-  const made: Hotfix[] = [];
-  for (let draw = 0; made.length < hotfixesPerRound && draw < 10 * hotfixesPerRound; draw++) {
-    const hotfix = drawHotfix(random, objects, `${name}d${draw}`);
-    const { object, path, value } = hotfix;
-    if (made.some((other) => other.object === object && overlaps(printPath(other.path), printPath(path)))) continue;
-    const change = (live: Manifest): Manifest => {
-      writeAt(live, path, value);
-      return live;
-    };
-    const isStored = await updateObject(project.stage.cluster, random.pick(managers), object, change).then(
-      (stored) => hasHotfix(stored, hotfix),
-      () => false,
-    );
-    if (isStored) made.push(hotfix);
-  }
-  return made;
 }
 
 /** The lines of the changed scalars, and that of one scalar beside a hotfix. */

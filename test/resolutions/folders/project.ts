@@ -27,8 +27,12 @@ export function runIn(
 }
 
 /** Commits all files, with a date before any change in the cluster. */
-export async function commitEarlier(project: Project): Promise<void> {
-  const date = new Date(Date.now() - 60_000).toISOString();
+export function commitEarlier(project: Project): Promise<void> {
+  return commitAt(project, Date.now() - 60_000);
+}
+
+export async function commitAt(project: Project, time: number): Promise<void> {
+  const date = new Date(time).toISOString();
   const dated = {
     ...project,
     environment: { ...project.environment, GIT_AUTHOR_DATE: date, GIT_COMMITTER_DATE: date },

@@ -1,22 +1,28 @@
 /** Plays the folders of `--folder` one after the other, and prints their figures. */
 import { printShare } from "../../controllers/report.ts";
 import type { Stage } from "../play/site.ts";
-import { createTally, playFolder, type Tally } from "./play.ts";
+import { playFolder, type Tally } from "./game.ts";
+import { playRound } from "./play.ts";
 import { createProject } from "./project.ts";
+import { playSequence } from "./sequences.ts";
+
+interface FolderOptions {
+  readonly seed: number;
+  readonly rounds: number;
+  readonly playsSequences: boolean;
+}
 
 /** Each argument is a folder, a colon and the command that deploys it. Returns the exit code. */
 export async function playFolders(
   stage: Stage,
   folders: readonly string[],
-  seed: number,
-  rounds: number,
+  { seed, rounds, playsSequences }: FolderOptions,
 ): Promise<number> {
   const tallies: Tally[] = [];
   for (const [index, argument] of folders.entries()) {
     const [source = "", ...command] = argument.split(": ");
-    const tally = createTally();
     const project = await createProject(stage, source, command.join(": "), `folder-${index + 1}`);
-    await playFolder(project, seed + index, rounds, tally);
+    const tally = await playFolder(project, seed + index, rounds, playsSequences ? playSequence : playRound);
     const lines = tally.lines.map((line) => `  ${line.replace(/\s+/g, " ").slice(0, 400)}`);
     console.log([argument, ...lines, ...describeTallies([tally]).map((line) => `  ${line}`)].join("\n"));
     tallies.push(tally);

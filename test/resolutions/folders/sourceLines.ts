@@ -57,14 +57,18 @@ export async function findSourceLine(
 }
 
 /** A fix may have moved the line, or given it the hotfix's value. Returns false if it has rewritten or removed it. */
-export function editSourceLine({ folder }: Project, { leaf, file, index, lead }: SourceLine): boolean {
+export function editSourceLine(
+  { folder }: Project,
+  { leaf, file, index, lead }: SourceLine,
+  step: number = laterStep,
+): boolean {
   const lines = readFileSync(join(folder, file), "utf8").split("\n");
   const starts = [leaf.value, vary(leaf.value, 1)].map((value) => lead + toToken(leaf, value));
   const [match] = lines
     .flatMap((line, at) => starts.filter((start) => line.startsWith(start)).map((start) => ({ at, start, line })))
     .toSorted((a, b) => Math.abs(a.at - index) - Math.abs(b.at - index));
   if (match === undefined) return false;
-  const edited = lead + toToken(leaf, vary(leaf.value, laterStep)) + match.line.slice(match.start.length);
+  const edited = lead + toToken(leaf, vary(leaf.value, step)) + match.line.slice(match.start.length);
   writeFileSync(join(folder, file), lines.with(match.at, edited).join("\n"));
   return true;
 }
