@@ -28,7 +28,7 @@ export interface AppliedVersions {
    * that changes no value, as after Take theirs, keeps the time of its managedFields entry.
    */
   readonly untimed: readonly { readonly manifest: Value; readonly laterWrite: ManagedFieldsEntry }[];
-  /** For each such write, and each without a time, the newest commit before it that fits the last write. */
+  /** For each such write, and each without a time, the newest version before it that fits the last write. */
   readonly beforeLaterWrites: readonly {
     readonly name: string;
     readonly manifest: Value;
@@ -110,7 +110,7 @@ export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): 
   const found = findByRevision(search) ?? {
     ...findByTime(search),
     untimed: listUntimedVersions(search),
-    beforeLaterWrites: listCommitsBeforeLaterWrites(search),
+    beforeLaterWrites: listVersionsBeforeLaterWrites(search),
   };
   const { laterCommits, precedesLastWrite } = listCommitsSinceLastWrite(search);
   const laterVersions = laterCommits.flatMap(({ id }) => {
@@ -168,11 +168,15 @@ function listUntimedVersions(search: Search): AppliedVersions["untimed"] {
   });
 }
 
-function listCommitsBeforeLaterWrites(search: Search): AppliedVersions["beforeLaterWrites"] {
+function listVersionsBeforeLaterWrites(search: Search): AppliedVersions["beforeLaterWrites"] {
   const { snapshot, history, write } = search;
   if (write === undefined || write.entry?.operation === "Update") return [];
   return listWrites(snapshot).flatMap((laterWrite) => {
     const time = readEntryTime(laterWrite) ?? Number.POSITIVE_INFINITY;
+    const { savedAt } = history;
+    const saved = snapshot.object.value;
+    if (savedAt !== undefined && write.earliest <= savedAt && savedAt < time && fitsLastWrite(snapshot, saved))
+      return { name: "your saved files", manifest: saved, laterWrite };
     const isBetween = (commit: HistoryCommit): boolean =>
       write.earliest <= commit.committedAt && getCreationTime(commit) <= time;
     const commits = time > write.earliest ? history.commits.filter(isBetween).slice(0, recentCommitCount) : [];

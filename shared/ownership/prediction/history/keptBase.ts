@@ -1,7 +1,7 @@
 /**
  * A server-side apply of a kept hotfix changes no value, and so leaves no time. After the next hotfix of that field, the
  * commit that kept the first one looks like an edit that was never applied. This finds the base that the field has if
- * the commit was applied after all.
+ * the commit was applied after all. Files that are saved and not committed count like a commit.
  */
 
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";

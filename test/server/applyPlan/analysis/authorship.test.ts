@@ -806,8 +806,11 @@ describe("a second hotfix of a field whose first one was kept by an apply that l
     "web.yaml": stringify(createSettings(level, lines)),
   });
 
-  /** `kept` is committed between the apply and the second hotfix, and `edited` is saved after both. */
-  async function resolve(kept: string, live: string, edited: string, flags = "") {
+  /**
+   * `kept` is committed between the apply and the second hotfix, and `edited` is saved after both. Without `edited`,
+   * `kept` is only saved.
+   */
+  async function resolve(kept: string, live: string, edited: string | undefined, flags = "") {
     const settings = createSettings("trace", live);
     const managedFields = [
       createEntry("ci", "Apply", 0, { "f:data": { "f:name": {} } }),
@@ -816,15 +819,20 @@ describe("a second hotfix of a field whose first one was kept by an apply that l
     const metadata = { ...settings.metadata, uid: "1", creationTimestamp: toTimestamp(0), managedFields };
     const repository = createRepository(stringify({ ...settings, metadata }));
     repository.commit(-minute, settingsFile("info", "a=1 b=1 c=1"));
-    repository.commit(1.5 * day, settingsFile("debug", kept));
-    repository.save(settingsFile("debug", edited));
+    if (edited !== undefined) repository.commit(1.5 * day, settingsFile("debug", kept));
+    repository.save(settingsFile("debug", edited ?? kept));
+    const savedAt = new Date(toTimestamp((edited === undefined ? 1.5 : 3) * day));
+    utimesSync(path.join(repository.root, "web.yaml"), savedAt, savedAt);
     const line = `resolve -f web.yaml --live live/role.yaml --field-manager ci --server-side ${flags}`;
     const { stdout } = await cli(line, { cwd: repository.root });
     return { stdout, text: readFileSync(path.join(repository.root, "web.yaml"), "utf8") };
   }
 
-  test("names no author, and calls nothing the user's edit", async () => {
-    const { stdout } = await resolve("a=2 b=1 c=1", "a=3 b=1 c=1", "a=2 b=1 c=1", "--verbose");
+  test.each([
+    ["committed", "a=2 b=1 c=1"],
+    ["only saved", undefined],
+  ])("names no author, and calls nothing the user's edit, if the first one is %s", async (_, edited) => {
+    const { stdout } = await resolve("a=2 b=1 c=1", "a=3 b=1 c=1", edited, "--verbose");
     expect(stdout.match(/It is not known which side/g)).toHaveLength(2);
     expect(stdout).not.toMatch(/your edit|edit of yours|You and they/);
   });
