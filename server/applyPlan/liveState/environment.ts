@@ -56,6 +56,7 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
     options.readKubectlDefaults,
     options.isApplyGiven,
   );
+  const sendsFilesAsWritten = options.isApplyGiven === true && !options.isOverlayGiven;
   return {
     files,
     now,
@@ -72,7 +73,7 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
     updateClock: () => time.set(now()),
     targets,
     clusters: createClusterAccess(options, getSessionConfig),
-    openFiles: createOpenFiles(graph, files, targets, options.confirmDataKinds),
+    openFiles: createOpenFiles(graph, files, targets, sendsFilesAsWritten, options.confirmDataKinds),
     documentCache: createDocumentCache(graph, keepsFresh, options.contentStore?.parses ?? createParseCache(isBatch)),
   };
 }

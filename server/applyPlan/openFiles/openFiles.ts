@@ -40,10 +40,12 @@ export interface FileApplyContext extends Pick<FileConfig, "rendered" | "renderF
   readonly namespace: string | undefined;
 }
 
+/** With `sendsFilesAsWritten`, the user's command names plain files, so each is a manifest whatever else uses it. */
 export function createOpenFiles(
   graph: IncrementalGraph,
   disk: WorkspaceFiles,
   targets: TargetResolver,
+  sendsFilesAsWritten: boolean,
   confirmDataKinds: ConfirmDataKinds = (_, settings) => settings,
 ): OpenFiles {
   const filesByUri = new Map<string, OpenFile>();
@@ -56,7 +58,7 @@ export function createOpenFiles(
   function readConfig(path: string | undefined, ruleOverrides?: ResolvedProjectConfig): FileConfig {
     diskState.trackRead();
     const rules = ruleOverrides ?? (path === undefined ? undefined : disk.getRules(path));
-    const isStandalone = path === undefined || targets.isApplyGiven;
+    const isStandalone = path === undefined || sendsFilesAsWritten;
     return {
       role: isStandalone ? { kind: "manifest" } : disk.getRole(path),
       target: targets.resolve(path, rules),

@@ -24,8 +24,6 @@ export interface ClusterObjectKey {
 export interface TargetResolver {
   /** Returns a file's target. `rules`: its `.field-ownership.yaml` entries. A file without a path uses the settings. */
   resolve(path: string | undefined, rules: ResolvedProjectConfig | undefined): ClusterTarget;
-  /** See `SessionOptions.isApplyGiven`. */
-  readonly isApplyGiven: boolean;
   /** Gives a file that no deployer applies the namespace of the user's kuberc, if nothing else names one. */
   addKubercNamespace(target: ClusterTarget, applier: ConfiguredApplier): ClusterTarget;
   /** Returns the applier that the project config and settings specify for a file. */
@@ -96,7 +94,6 @@ export function createTargetResolver(
     isApplyGiven ? flagOrSetting : pickByPrecedence(flagOrSetting, rule);
 
   return {
-    isApplyGiven,
     addKubercNamespace(target, { manager, with: method, isManagerFromFlag }) {
       const { namespace, manager: ownManager } = kubectlDefaults.get() ?? {};
       if (namespace === undefined || target.namespace !== undefined || method === "helm3") return target;

@@ -59,6 +59,8 @@ export interface SessionOptions {
   readonly flags?: boolean;
   /** True if the flags come from the user's deploy command, which leaves nothing about the apply to the repository. */
   readonly isApplyGiven?: boolean;
+  /** True if the user names an overlay, whose files are then only the inputs of its build. */
+  readonly isOverlayGiven?: boolean;
   /**
    * Treats the open files as a set, so that one may create a namespace or CRD that another needs.
    * `applied`: one command applies them in opening order, like `kubectl apply -f A -f B`.

@@ -51,6 +51,7 @@ export function toWorkspaceOptions(
     },
     flags: true,
     isApplyGiven: options.deployCommand !== undefined,
+    isOverlayGiven: options.kustomize !== undefined,
     readKubectlDefaults: () => toKubectlDefaults(kuberc),
     upgradeFlags: options.upgradeFlags,
     splitsAddedKeys: options.splitsAddedKeys,

@@ -113,3 +113,17 @@ test.each([
   const { failures, gaps } = await checkWithFlux(kustomization);
   expect({ failures, gaps }).toEqual({ failures: [], gaps: [expect.stringContaining(`(the cause may be ${doubt})`)] });
 });
+
+test("the files of an overlay that does not build are not compared as if they were applied", async () => {
+  const owner =
+    '{manager: kubectl-edit, operation: Update, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:host": {}}}}';
+  const { root } = folderWith({
+    ".git/HEAD": "",
+    "live.yaml": settings.replace("settings}", `settings, managedFields: [${owner}]}`).replace("db", "prod"),
+    "app/kustomization.yaml": patching('{"op": "test", "path": "/data/host", "value": "other"}'),
+    "app/settings.yaml": settings,
+  });
+  const { stdout } = await cli("check --live live.yaml -o json -- kubectl apply --server-side -k app", { cwd: root });
+  const { findings }: JsonReport = JSON.parse(stdout);
+  expect(findings.map(({ code }) => code)).toEqual(["build-fails"]);
+});
