@@ -68,6 +68,16 @@ const variables = createChart("vars: []\n", {
           {{- end }}`,
 });
 
+const switches = createChart("flags: {}\n", {
+  container: `          env:
+            {{- range $name, $value := .Values.flags }}
+            {{- if $value }}
+            - name: {{ $name }}
+              value: {{ $value | quote }}
+            {{- end }}
+            {{- end }}`,
+});
+
 test.each([
   {
     name: "a path is added to the second host",
@@ -105,6 +115,21 @@ test.each([
     kept: "peers:\n  - host: one\n    port: 80\n  - host: two\n    port: 81\n",
   },
   {
+    name: "a text loses one of two lines",
+    chart: printSettings("peers: []\n", "    {{- range .Values.peers }}\n    {{ . }}\n    {{- end }}"),
+    values: "peers:\n  - one\n  - two\n",
+    edit: patchSettings("one\n"),
+    kept: "peers:\n  - one\n",
+  },
+  {
+    name: "an entry that the loop skips is switched on, in the user's own chart",
+    chart: switches,
+    isPacked: false,
+    values: "flags:\n  DEBUG: false\n  MODE: fast\n",
+    edit: "set env deploy/web DEBUG=true",
+    kept: "flags:\n  DEBUG: true\n  MODE: fast\n",
+  },
+  {
     name: "an item is added to a map",
     chart: listeners,
     values: "listeners:\n  http:\n    number: 80\n",
@@ -139,8 +164,8 @@ test.each([
     edit: "set env deploy/web A-",
     kept: "vars:\n  - {id: B, text: slow}\n",
   },
-])("$name", async ({ chart, values, edit, kept }) => {
-  const { kubectl, run, read, upgrade } = await installProject({ chart, values });
+])("$name", async ({ chart, values, isPacked = true, edit, kept }) => {
+  const { kubectl, run, read, upgrade } = await installProject({ chart, values, isPacked });
   await kubectl(`${edit} --field-manager=kubectl-edit`);
   const [{ id }] = JSON.parse((await run("resolve --read-release -o json")).stdout).fields;
   const { stdout, stderr } = await run(`resolve --read-release --choose ${id.replaceAll('"', "")}=take-theirs --write`);

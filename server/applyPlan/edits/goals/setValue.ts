@@ -33,10 +33,14 @@ import { markValueOverrides } from "../strategies/valueMarks.ts";
 import { listValuesLocations } from "../strategies/valuesLocation.ts";
 import type { PendingChange } from "./fieldChange.ts";
 
-/** An edit that changes the order of a list, or more of a chart, is taken only if no other works. */
+/**
+ * An edit that changes the order of a list, or more of a chart, is taken only if no other works. A new order still goes
+ * before an edit of the template, which would give the field a second value to come from.
+ */
 export function createValueGoal(change: PendingChange): Goal {
   const { unit, object, field } = change;
   const isChart = unit.release !== undefined;
+  const template = findOwnTemplate(unit, object);
   const readEdited = ({ diff }: Attempt): Value =>
     diff.changed.find((one) => one.object === object)?.edited ?? object.value;
   const listEffects = (attempt: Attempt): readonly Effect[] => listOrderEffects(change, readEdited(attempt));
@@ -59,11 +63,13 @@ export function createValueGoal(change: PendingChange): Goal {
     // overlay, a patch that moves its item outlasts one that goes by position.
     endsSearch: (attempt) =>
       !isChart || isBest(attempt) || (isMinor(attempt) && listEffects(attempt).some(({ needsForce }) => needsForce)),
-    rank: (attempt) =>
-      isBest(attempt)
-        ? 0
-        : [...nameChangedFields(attempt.otherFields), ...attempt.diff.added, ...listAffectedNames(listEffects(attempt))]
-            .length,
+    rank(attempt) {
+      const { candidate, otherFields, diff } = attempt;
+      const effects = listEffects(attempt);
+      if (isMinor(attempt) && !candidate.texts.has(template ?? "")) return Math.sign(effects.length);
+      if (isBest(attempt)) return 2;
+      return 2 + [...nameChangedFields(otherFields), ...diff.added, ...listAffectedNames(effects)].length;
+    },
   };
 }
 

@@ -5,7 +5,15 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
-import { asMap, isCollection, isList, isMap, listAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import {
+  asMap,
+  isCollection,
+  isList,
+  isMap,
+  isTruthy,
+  listAt,
+  type Value,
+} from "../../../../shared/fieldpath/value.ts";
 import type { Hunk } from "../../../../shared/hunks/hunks.ts";
 import { type KeyPath, valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { ValueNode } from "../../../../shared/manifest/valueNodes.ts";
@@ -162,12 +170,14 @@ function addSibling(values: Value, entry: ValueNode, offset: number, model: Valu
       : [withValueAtKeyPath(values, parentKeys, listAt(parent).toSpliced(key + offset, 0, added))];
   }
   const [newKey, added] = listAt(imitate([key, entry.value], model, wanted));
-  if (added === undefined || asMap(parent).has(String(newKey))) return [];
+  // A loop may skip the entries that are switched off.
+  const skipped = asMap(parent).get(String(newKey));
+  if (added === undefined || isTruthy(skipped)) return [];
   // A line need not have its neighbour's type, and `toYaml` quotes a string that looks like a number or a boolean.
   const typed = typeof wanted === "string" && typeof added === "string" ? readPrintedScalar(added) : added;
-  return [...new Set([added, typed])].map((value) =>
-    withValueAtKeyPath(values, [...parentKeys, String(newKey)], value),
-  );
+  const isTyped = typeof skipped === "boolean" || typeof skipped === "number";
+  const spellings = isTyped && typeof added === "string" ? [readPrintedScalar(added), added] : [added, typed];
+  return [...new Set(spellings)].map((value) => withValueAtKeyPath(values, [...parentKeys, String(newKey)], value));
 }
 
 /**

@@ -6,7 +6,6 @@
 import { basename } from "node:path";
 import { isCollection, isList, mapValues, someString, type Value } from "../../../../shared/fieldpath/value.ts";
 import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
-import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
 import { listLeaves, printContent } from "../../../../shared/hunks/pairItems.ts";
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import type { RenderedUnit } from "../../../desiredState/catalog/public.ts";
@@ -102,9 +101,9 @@ async function findLoopEdits(
   return values === original ? [] : write(values);
 }
 
-/** Turns each text into a list of its lines, which a loop prints like any other items. */
+/** Turns each text into a list of its lines, which a loop prints like any other items, even if it is only one. */
 function splitTexts(value: Value): Value {
-  if (isMultiLineText(value)) return value.split("\n");
+  if (typeof value === "string" && value.includes("\n")) return value.split("\n");
   if (!isCollection(value)) return value;
   return isList(value) ? value.map(splitTexts) : mapValues(value, splitTexts);
 }
