@@ -79,9 +79,14 @@ export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) 
 
 /** Whether a harmless force would end only this conflict, and the next edit of the object would bring another. */
 function needsTakeOver(dispute: Dispute): boolean {
-  if (findHarmlessForce(dispute) === undefined || !hasStoppedDeploying(dispute)) return false;
+  if (findHarmlessForce(dispute) === undefined || !suitsTakeOver(dispute)) return false;
   const blockers = listBlockersOfNextEdit(dispute.snapshot);
   return dispute.field.managers.some((owner) => blockers.has(serializeManagerIdentity(owner)));
+}
+
+/** Nobody writes to an anonymous entry again. */
+function suitsTakeOver(dispute: Dispute): boolean {
+  return hasStoppedDeploying(dispute) || dispute.field.managers.every((owner) => isAnonymous(dispute.snapshot, owner));
 }
 
 /** The entries that still share a value of the file after a forced apply, so that an edit of it would conflict. */
@@ -170,9 +175,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   switch (authorship.changedBy) {
     case "me":
       if (behavior === "rewrites" && !hasChildren(field.sent)) return [];
-      return hasStoppedDeploying(dispute) || field.managers.every((owner) => isAnonymous(snapshot, owner))
-        ? ["take-over", "keep-mine"]
-        : ["keep-mine"];
+      return suitsTakeOver(dispute) ? ["take-over", "keep-mine"] : ["keep-mine"];
     case "them":
       return listIntentsForTheirChange(dispute);
     case "both-apart":

@@ -30,6 +30,7 @@ import {
   findChoice,
   findManagerChoice,
   hasChoice,
+  hasOpposedChoices,
   identifyField,
   nameChoice,
   namesField,
@@ -247,6 +248,9 @@ function findChoiceProblem(
   const unmatched = choices.find((choice) => !fields.some(({ finding }) => namesField(choice, finding)));
   if (unmatched !== undefined)
     return `no conflicting field is named ${unmatched.text}: run resolve without --choose to list them`;
+  for (const { finding, dispute } of fields)
+    if (hasOpposedChoices(choices, finding))
+      return `${dispute.subject} of ${formatObjectKey(finding.object)} take one choice together: give them the same`;
   for (const { finding, dispute } of fields.filter((field) => field.dispute.refusal === undefined)) {
     const choice = findChoice(choices, finding);
     const { intent, wantsRemoval } = choice ?? managerChoices.findLast((other) => namesManager(other, finding)) ?? {};

@@ -102,6 +102,14 @@ export function findChoice(choices: readonly ChoiceArgument[], finding: NamedFin
   return choices.findLast((choice) => namesField(choice, finding));
 }
 
+/** Whether two of the finding's fields are named with different intents. */
+export function hasOpposedChoices(
+  choices: readonly ChoiceArgument[],
+  { fields = [], ...finding }: NamedFinding,
+): boolean {
+  return new Set(fields.flatMap((path) => findChoice(choices, { ...finding, path })?.intent ?? [])).size > 1;
+}
+
 /** The last choice that names one of the field's managers. */
 export function findManagerChoice(choices: readonly ChoiceArgument[], finding: Finding): ChoiceArgument | undefined {
   return choices.findLast((one) => namesManager(one, finding));

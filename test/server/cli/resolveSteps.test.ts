@@ -50,23 +50,55 @@ describe("a hotfix that the file has", () => {
   });
 });
 
+describe("additions of one manager", () => {
+  /** `kubectl set` has added these lines to the container. */
+  function setUpAdded(lines: string) {
+    const text = manifest.replace(" # pinned", "");
+    const ownedBy = (owner: string, yaml: string): string => yaml.replace(/[^:\n]$/gm, `$& # @${owner}`);
+    const added = ownedBy("kubectl-set=Update", lines.replace(/^(?=.)/gm, "        "));
+    return setUpLive(text, ownedBy("ci", text.replace("kind: Deployment\n", "")) + added, { "kubectl-set": 2 });
+  }
+
+  test("get a choice for each variable", async () => {
+    const { run, read } = setUpAdded("env:\n- name: DEBUG\n  value: a\n- name: LEVEL\n  value: b\n");
+    const line = "resolve --choose env[DEBUG]=keep-mine --choose env[LEVEL]=take-theirs --write";
+    const { stdout, stderr } = await run(line);
+    expect(stdout, stderr).toContain("env[DEBUG]: Keep mine");
+    expect(read()).toContain("LEVEL");
+    expect(read()).not.toContain("DEBUG");
+  });
+
+  test("that share a choice refuse two different ones", async () => {
+    const { run, read, text } = setUpAdded("workingDir: /srv\ntty: true\n");
+    const { code, stderr } = await run("resolve --choose tty=keep-mine --choose workingDir=take-theirs --write");
+    expect(stderr).toContain("take one choice together");
+    expect([code, read()]).toEqual([2, text]);
+  });
+});
+
 describe("a harmless force that would leave the next edit to conflict", () => {
-  /** `kubectl create` has made the object from the file, with `more` lines for its container. */
-  function setUpCreated(more: string) {
+  /** `creator` has made the object from the file, with `more` lines for its container. */
+  function setUpCreated(creator: string, more: string) {
     const text = `${manifest}        env:\n        - name: POD\n          valueFrom:\n            fieldRef: {fieldPath: metadata.name}\n`;
     const created = text
       .replace("kind: Deployment\n", "")
       .replace(" # pinned", "")
       .replace("name}", "name, apiVersion: v1}");
-    return setUpLive(text, (created + more).replace(/[^:\n]$/gm, "$& # @kubectl-create=Update"));
+    return setUpLive(text, (created + more).replace(/[^:\n]$/gm, `$& # @${creator}=Update`));
   }
 
   test("gives way to the take-over", async () => {
-    expect((await setUpCreated("").runJson("resolve --yes")).fields).toMatchObject([{ chosen: "take-over" }]);
+    const { fields } = await setUpCreated("kubectl-create", "").runJson("resolve --yes");
+    expect(fields).toMatchObject([{ chosen: "take-over" }]);
+  });
+
+  test("is not made unasked beside an anonymous entry, which cannot be taken over before the first apply", async () => {
+    const [field] = (await setUpCreated("before-first-apply", "").runJson("resolve --yes")).fields;
+    expect(field.chosen).toBeNull();
   });
 
   test("is not made unasked if the take-over would delete a field", async () => {
-    const { fields } = await setUpCreated("        workingDir: /srv\n").runJson("resolve --yes");
+    const { fields } = await setUpCreated("kubectl-create", "        workingDir: /srv\n").runJson("resolve --yes");
     expect(fields).toContainEqual(expect.objectContaining({ code: "apply-conflict", chosen: null }));
   });
 });

@@ -106,7 +106,8 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
   return [...groupBy(fields, getGroupKey).values()];
 }
 
-const independentMapNames: readonly string[] = ["data", "binaryData", "labels", "annotations"];
+/** `env` is a list only in form: it maps names to values. */
+const independentMapNames: readonly string[] = ["data", "binaryData", "labels", "annotations", "env"];
 
 /** Whether the field is a key that does not depend on the others of its map. */
 export function isKeyOfMap({ path }: Pick<Leftover, "path">): boolean {
