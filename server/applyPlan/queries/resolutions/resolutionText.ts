@@ -22,7 +22,7 @@ import type { DisputeReport, EditPlace, Resolution } from "../../types/resolutio
 /** Introduces the command that restores a live value which no choice keeps. */
 export function introduceRestoration({ restoration, subject, deadEnd }: DisputeReport): string {
   const step = `run this${restoration?.lacksContext ? " against its cluster" : ""} after the apply`;
-  return deadEnd === undefined ? `To restore the live ${subject}, ${step}` : `${deadEnd}. To restore it, ${step}`;
+  return deadEnd === undefined ? `If you want the live ${subject} back, ${step}` : `${deadEnd}. To restore it, ${step}`;
 }
 
 /** `fileName` is that of the place, as the reader knows it. */
