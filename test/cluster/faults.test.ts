@@ -171,6 +171,7 @@ describe.concurrent("requests during an outage", { timeout }, () => {
       await until(({ findings }) => findings.length === 50, manyFile);
       const before = { requests: proxy.requests.length, connections: proxy.connections() };
       proxy.begin(fault);
+      const start = performance.now();
       // Meanwhile the user goes on typing and saving.
       for (let key = 1; key <= 40; key++) {
         await editor.change(manyFile, many.replace("of-the-file", `typed-${key}`));
@@ -179,10 +180,12 @@ describe.concurrent("requests during an outage", { timeout }, () => {
       }
       const requests = proxy.requests.length - before.requests;
       const connections = proxy.connections() - before.connections;
+      const seconds = Math.round((performance.now() - start) / 1_000);
       console.info(
-        `${title}: ${requests} requests on ${connections} new connections in 8 s for 50 objects and 4 saves`,
+        `${title}: ${requests} requests on ${connections} new connections in ${seconds} s for 50 objects and 4 saves`,
       );
-      expect(Math.max(requests, connections)).toBeLessThanOrEqual(40);
+      // Each save may cause eight requests. Retries come with time, and a busy machine types for longer than 8 s.
+      expect(Math.max(requests, connections)).toBeLessThanOrEqual(4 * 8 + seconds);
     }),
   );
 });
