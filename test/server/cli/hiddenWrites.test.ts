@@ -207,9 +207,15 @@ test("naming one added credential does not write the one beside it", async () =>
   );
   const { run, read } = setUpPod("", `        env:\n${variables.join("")}`);
   await run("resolve --choose env[DB_PASSWORD]=take-theirs --write");
+  expect(read()).toContain(`${password}0`);
   expect(read()).not.toContain(`${password}1`);
-  const { stdout, stderr } = await run(
-    "resolve --choose env[DB_PASSWORD]=take-theirs --choose env[API_TOKEN]=take-theirs --write",
-  );
+});
+
+test("two added credentials that share a choice are written only if both are named", async () => {
+  const lists = ["args", "command"].map((name, index) => `        ${name}: [--password=${password}${index}] ${hand}\n`);
+  const { run, read } = setUpPod("", lists.join(""));
+  await run("resolve --choose args=take-theirs --write");
+  expect(read()).not.toContain(password);
+  const { stdout, stderr } = await run("resolve --choose args=take-theirs --choose command=take-theirs --write");
   expect(read(), stdout + stderr).toMatch(new RegExp(`${password}0[^]*${password}1`));
 });
