@@ -22,6 +22,7 @@ const chart = createChart(
     container: "          args: {{ toJson .Values.args }}\n          resources: {{ toJson .Values.resources }}",
   },
 );
+const tagHelper = '{{- define "tag" }}{{ .Values.tag | default .Chart.Version }}{{ end }}\n';
 const setMemory = "set resources deploy/web --limits=memory=1Gi";
 const setImage = "set image deploy/web app=example.test/app:1.0.1";
 const addArgument = patchContainer("add", "/args/-", "--trace");
@@ -91,12 +92,18 @@ test("a value that takes the place of another one warns at the edit of that one"
   expect(project.read("prod.yaml")).toBe("team: books\n");
 });
 
-test("a tag that takes the place of the chart's version warns at the next version", async () => {
-  const files = createChart('tag: ""\n', { image: "example.test/app:{{ .Values.tag | default .Chart.Version }}" });
-  const project = await keepHotfix("set image deploy/web app=example.test/app:hotfix", { chart: files });
-  project.edit("web/Chart.yaml", "\nversion: 1", "\nversion: 2");
-  expect(await project.listWarnings()).toEqual(["web/Chart.yaml:3: This edit won't reach web, which pins tag"]);
-});
+test.each([".Values.tag | default .Chart.Version", 'include "tag" . | default .Chart.AppVersion'])(
+  "a tag that takes the place of the chart's version in %s warns at the next version",
+  async (action) => {
+    const files = {
+      ...createChart('tag: ""\n', { image: `example.test/app:{{ ${action} }}` }),
+      "templates/_helpers.tpl": tagHelper,
+    };
+    const project = await keepHotfix("set image deploy/web app=example.test/app:hotfix", { chart: files });
+    project.edit("web/Chart.yaml", "\nversion: 1", "\nversion: 2");
+    expect(await project.listWarnings()).toEqual(["web/Chart.yaml:3: This edit won't reach web, which pins tag"]);
+  },
+);
 
 test.each([
   ["the version", ".Values.tag | default .Chart.Version", ["version"]],
@@ -107,7 +114,7 @@ test.each([
   const files = {
     ...createChart('tag: ""\n', { image: `example.test/app:{{ ${action} }}` }),
     "Chart.yaml": metadata,
-    "templates/_helpers.tpl": '{{- define "tag" }}{{ .Values.tag | default .Chart.Version }}{{ end }}\n',
+    "templates/_helpers.tpl": tagHelper,
   };
   const project = await keepHotfix("set image deploy/web app=example.test/app:hotfix", { chart: files });
   expect(await project.listWarnings()).toEqual([]);

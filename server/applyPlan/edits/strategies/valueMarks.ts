@@ -102,7 +102,8 @@ function findMark(
     return fallback !== undefined && takesPlaceOf(change, String(value), String(fallback.value));
   };
   const replacedValue = listOtherValues(change, keys).find(isReplaced);
-  const replaced = replacedValue === undefined ? listPrintedVersions(unit, change).filter(isReplaced) : [replacedValue];
+  const versions = (["appVersion", "version"] as const).filter(isReplaced);
+  const replaced = replacedValue === undefined ? selectPrintedVersions(unit, change, versions) : [replacedValue];
   // A null is what Remove has left of an earlier hotfix.
   const byDefault = before === "" ? undefined : find("the default");
   const hidesDefault = byDefault !== undefined && (isList(value) || !isUnset(byDefault.value));
@@ -116,10 +117,11 @@ function findMark(
   return mark.length === 0 ? undefined : mark;
 }
 
-/** The versions of Chart.yaml that the changed fields may show. A line that calls a helper does not tell which. */
-function listPrintedVersions(
+/** Of the `versions` that the changed fields show, those that their lines name. A line that calls a helper names none. */
+function selectPrintedVersions(
   { rendering }: RenderedUnit,
   { object, fixedObject }: ObjectChange,
+  versions: readonly HiddenSource[],
 ): readonly HiddenSource[] {
   const lines = listValueChanges(object.value, fixedObject, []).flatMap((changed) => {
     const source = object.sources.get(toJsonPointer(changed.keys));
@@ -127,7 +129,6 @@ function listPrintedVersions(
     const text = place && rendering.files.get(place.file);
     return place && text ? text.slice(startOfLine(text, place.value.start), endOfLine(text, place.value.end)) : [];
   });
-  const versions = ["appVersion", "version"] as const;
   const named = versions.filter((name) => lines.some((line) => line.includes(`.Chart.${capitalize(name)}`)));
   return named.length === 0 ? versions : named;
 }
