@@ -10,7 +10,6 @@ import {
   StreamMessageReader,
   StreamMessageWriter,
 } from "vscode-languageserver/node";
-import { TextDocument } from "vscode-languageserver-textdocument";
 import {
   acceptReviewRequest,
   type EditedFile,
@@ -24,6 +23,7 @@ import {
   stepsFocus,
 } from "../../../shared/protocol/review.ts";
 import { startLspClient } from "../../support/lspClient.ts";
+import { applyFileEdits } from "../../support/review.ts";
 import { ProductFailure } from "../play/history.ts";
 import type { Game } from "./game.ts";
 
@@ -73,7 +73,7 @@ export async function startEditor({ project: { folder, environment }, random }: 
 
   async function save(files: readonly EditedFile[]): Promise<void> {
     for (const edited of files) {
-      const text = TextDocument.applyEdits(TextDocument.create(edited.uri, "yaml", 0, edited.text), [...edited.edits]);
+      const text = applyFileEdits(edited);
       mkdirSync(dirname(fileURLToPath(edited.uri)), { recursive: true });
       writeFileSync(fileURLToPath(edited.uri), text);
       if (edited.uri === uri) await client.change(uri, text).then(() => client.save(uri));

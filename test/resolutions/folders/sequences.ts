@@ -64,7 +64,7 @@ async function commitNow({ project }: Game): Promise<void> {
   await waitForNextSecond();
 }
 
-/** Another value for the same field, or for a text the next line that has a number. Undefined for a removal. */
+/** Another value for the same field. Undefined for a removal, and for an item without a `value`. */
 function varyHotfix(hotfix: Hotfix): Hotfix | undefined {
   const { path, value } = hotfix;
   if (isJson(value)) return value.value ? { ...hotfix, path: [...path, "value"], value: `${value.value}0` } : undefined;
