@@ -109,6 +109,7 @@ test.each([
   ["the version", ".Values.tag | default .Chart.Version", ["version"]],
   ["appVersion", ".Values.tag | default .Chart.AppVersion", ["appVersion"]],
   ["a helper", 'include "tag" .', ["version", "appVersion"]],
+  ["a helper with a fallback", 'include "tag" . | default .Chart.AppVersion', ["version", "appVersion"]],
 ])("of two equal versions, a tag from %s watches each that it may show", async (_, action, watched) => {
   const metadata = "apiVersion: v2\nname: web\nversion: 1.0.0\nappVersion: 1.0.0\n";
   const files = {

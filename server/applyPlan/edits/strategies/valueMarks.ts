@@ -117,7 +117,7 @@ function findMark(
   return mark.length === 0 ? undefined : mark;
 }
 
-/** Of the `versions` that the changed fields show, those that their lines name. A line that calls a helper names none. */
+/** Of the `versions` that the changed fields show, those that their lines name. A helper or a variable may print any. */
 function selectPrintedVersions(
   { rendering }: RenderedUnit,
   { object, fixedObject }: ObjectChange,
@@ -129,6 +129,7 @@ function selectPrintedVersions(
     const text = place && rendering.files.get(place.file);
     return place && text ? text.slice(startOfLine(text, place.value.start), endOfLine(text, place.value.end)) : [];
   });
+  if (lines.some((line) => /\b(include|template|tpl)\s|\$\w/.test(line))) return versions;
   const named = versions.filter((name) => lines.some((line) => line.includes(`.Chart.${capitalize(name)}`)));
   return named.length === 0 ? versions : named;
 }
