@@ -13,7 +13,7 @@ import type {
 } from "../../shared/protocol/review.ts";
 import { lowerFirst } from "../../shared/util/text.ts";
 import { escapeHtml, renderButton, renderFold, renderList, renderSymbol, renderWithFlags } from "./html.ts";
-import { describeButton, isOvertaken, type ReviewState } from "./model.ts";
+import { describeButton, isFinished, isOvertaken, type ReviewState } from "./model.ts";
 import { renderRemedy, renderRestorations, renderRows } from "./rowMarkup.ts";
 
 const symbolsByOutcome: Readonly<Record<VerdictAfterEdits["outcome"], string>> = {
@@ -29,6 +29,7 @@ const maxRowsBesideConsequences = 3;
 const headingsByProgress: Readonly<Record<ReviewProgress, string>> = {
   pending: "Left for you, in a terminal",
   applied: "Applied",
+  editedAfterApply: "Applied",
   differs: "Not as you chose",
   filesChanged: "Out of date",
   clusterChanged: "Out of date",
@@ -38,6 +39,7 @@ const headingsByProgress: Readonly<Record<ReviewProgress, string>> = {
 /** These replace the verdict of an accepted review. */
 const verdictsByProgress: Readonly<Record<Exclude<ReviewProgress, "pending" | "differs">, string>> = {
   applied: "The cluster has what you chose",
+  editedAfterApply: "This review is finished. It does not cover your later edits",
   filesChanged: "Your files or settings have changed since this review. Do not run its command",
   clusterChanged: "The cluster has changed since this review. Do not run its command",
   unknown: "This review cannot be checked while its file is closed or the cluster does not answer",
@@ -51,7 +53,7 @@ export function renderReview(state: ReviewState): string {
   if (progress === "differs") return header + renderLosses(state);
   // A lost change can be restored only after the apply, so its command outlasts the steps.
   const restorations = review.rows.map(renderRestorations).join("");
-  if (progress === "applied" && restorations !== "") return header + renderContent(restorations) + renderFooter(state);
+  if (isFinished(state) && restorations !== "") return header + renderContent(restorations) + renderFooter(state);
   // No empty space above the footer, which has all that is left to say.
   if (progress !== "pending") return header + renderFooter(state);
   const body =
@@ -182,6 +184,7 @@ function renderVerdict(state: ReviewState): string {
   if (progress === "applied" && differences.length > 0)
     return render("caution", renderSymbol("⚠\ufe0e"), "Applied, but not every value is the one that you chose");
   if (progress === "applied") return render("succeeds", renderSymbol("✓"), verdictsByProgress[progress]);
+  if (progress === "editedAfterApply") return render("notChecked", "", verdictsByProgress[progress]);
   if (progress !== "pending" && progress !== "differs")
     return render("caution", renderSymbol("⚠\ufe0e"), verdictsByProgress[progress]);
   const noticeHtml = notice === undefined ? "" : ` <span class="notice">${escapeHtml(notice)}</span>`;

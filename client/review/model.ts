@@ -26,9 +26,14 @@ export interface ReviewState {
   readonly differences?: readonly ReviewDifference[];
 }
 
+/** Whether the review was applied, and no step is left. */
+export function isFinished({ progress }: ReviewState): boolean {
+  return progress === "applied" || progress === "editedAfterApply";
+}
+
 /** Whether the review is accepted, and its verdict and commands no longer hold. */
-export function isOvertaken({ progress = "pending" }: ReviewState): boolean {
-  return progress !== "pending" && progress !== "applied" && progress !== "differs";
+export function isOvertaken({ progress }: ReviewState): boolean {
+  return progress === "filesChanged" || progress === "clusterChanged" || progress === "unknown";
 }
 
 /** What a click in the review asks for. */

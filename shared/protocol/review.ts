@@ -250,9 +250,17 @@ export interface ReviewDifference {
 /**
  * The verdict and the commands of an accepted review hold only while it is `pending`. `filesChanged` includes a change
  * of who applies the files, and where. `unknown`: the file is closed, or the cluster does not answer. `differs`:
- * a live value is not the chosen one, as after an apply without the step before it.
+ * a live value is not the chosen one, as after an apply without the step before it. `editedAfterApply`: the review
+ * was `applied` when the user went on editing.
  */
-export type ReviewProgress = "pending" | "applied" | "differs" | "filesChanged" | "clusterChanged" | "unknown";
+export type ReviewProgress =
+  | "pending"
+  | "applied"
+  | "editedAfterApply"
+  | "differs"
+  | "filesChanged"
+  | "clusterChanged"
+  | "unknown";
 
 export interface FieldParams extends ReviewFocus {
   readonly uri: string;

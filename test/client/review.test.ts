@@ -154,6 +154,12 @@ test("an applied review says so, and has no command", () => {
   expect(markup).not.toContain("kubectl patch");
 });
 
+test("an edit after the apply takes the tick away, and warns of nothing", () => {
+  const markup = renderReview({ ...toState({ steps: [command] }), phase: "done", progress: "editedAfterApply" });
+  expect(markup).toMatch(/<h1>Applied<\/h1>.*does not cover your later edits.*>Close</s);
+  expect(markup).not.toMatch(/kubectl patch|✓|⚠/);
+});
+
 test("a lost value replaces the tick and the steps, and stays text", () => {
   const differences = [
     { text: "replicas is 1, and you chose to keep 6", line: "kubectl scale deployment/web" },

@@ -46,8 +46,9 @@ export function followAcceptedReview(
   let savedTexts: readonly (string | undefined)[] | undefined;
   let wasApplied = false;
   let lostIds: ReadonlySet<string> = new Set();
+  let isFinished = false;
 
-  return async () => {
+  async function readStatus(): Promise<AcceptedReviewStatus> {
     // Some inputs, such as the templates of a packed chart, are no files of their own, and never have a text.
     const texts = await Promise.all(files.map((file) => readText(file).catch(() => undefined)));
     savedTexts ??= texts;
@@ -75,6 +76,13 @@ export function followAcceptedReview(
         : { progress, unmet };
     // A value that comes back after the apply is a new change, even if it equals the one that was overwritten.
     return wasApplied || progress === "clusterChanged" ? { progress: "clusterChanged" } : { progress, remaining };
+  }
+
+  return async () => {
+    const status = await readStatus();
+    if (status.progress === "filesChanged") return isFinished ? { progress: "editedAfterApply" } : status;
+    if (status.progress !== "unknown") isFinished = status.progress === "applied";
+    return status;
   };
 }
 

@@ -101,6 +101,19 @@ test("an edit withdraws the command until it is undone, and so does closing the 
   expect(await readProgress()).toBe("unknown");
 });
 
+test("an edit after the apply leaves the review finished, unless a hotfix came between", async () => {
+  const { cluster, type, readProgress, waitFor } = await acceptChoice("keep-mine");
+  cluster.apply(manifest);
+  await waitFor("applied");
+  await type(file, "web:1", "web:2");
+  expect(await readProgress()).toBe("editedAfterApply");
+  await type(file, "web:2", "web:1");
+  cluster.write("web", "kubectl-edit", setReplicas(5));
+  await waitFor("clusterChanged");
+  await type(file, "web:1", "web:2");
+  expect(await readProgress()).toBe("filesChanged");
+});
+
 test("another field manager in the project config withdraws the command", async () => {
   const { write, notify, waitFor } = await acceptChoice("keep-mine");
   write(".field-ownership.yaml", "paths:\n- {path: deploy/**, manager: ops}\n");
