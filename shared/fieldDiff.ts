@@ -35,9 +35,10 @@ export interface DiffLine {
   readonly textLine?: number | undefined;
 }
 
-const signsByChange: Readonly<Record<DiffLine["change"], string>> = { added: "+ ", removed: "- ", changed: "" };
+/** A removal has a word, since a dash would read as an item of a YAML list. */
+const signsByChange: Readonly<Record<DiffLine["change"], string>> = { added: "+ ", removed: "removed ", changed: "" };
 
-/** What stands before a line's text: "+ ", "requests.memory: " or nothing. */
+/** What stands before a line's text, such as "+ " or "requests.memory: ". */
 export function formatDiffLinePrefix({ change, label }: DiffLine): string {
   return `${signsByChange[change]}${label === undefined ? "" : `${label}: `}`;
 }

@@ -135,7 +135,11 @@ test("Keep mine counts several lost routes, and leaves out the one that the user
   expect(shown.notes).toEqual(["paths:   live also has /webhooks, /admin"]);
   expect(shown.hover).toContain('which removes the paths "/webhooks" of shop.example.com and "/admin" of');
   expect(shown.hover).toContain(
-    ["theirs  + shop.example.com: /webhooks", "theirs  + shop.example.com: /admin", "mine    - shop.example.com: /old"]
+    [
+      "theirs  + shop.example.com: /webhooks",
+      "theirs  + shop.example.com: /admin",
+      "mine    removed shop.example.com: /old",
+    ]
       .map((line) => `    ${line} → web:80`)
       .join("n"),
   );

@@ -67,7 +67,7 @@ test("a nested item is labelled with its place, and a removal is shown on the si
   const routes = diff(rules("/", "/old", "/hooks"), rules("/"), rules("/", "/old"));
   expect(print(routes)).toEqual([
     "theirs + [shop.example].paths: {path: /hooks}",
-    "mine - [shop.example].paths: {path: /old}",
+    "mine removed [shop.example].paths: {path: /old}",
   ]);
   expect(routes.lines.map(({ itemName }) => itemName)).toEqual(["/hooks", "/old"]);
 });
