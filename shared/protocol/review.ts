@@ -254,13 +254,7 @@ export interface ReviewDifference {
  * was `applied` when the user went on editing.
  */
 export type ReviewProgress =
-  | "pending"
-  | "applied"
-  | "editedAfterApply"
-  | "differs"
-  | "filesChanged"
-  | "clusterChanged"
-  | "unknown";
+  "pending" | "applied" | "editedAfterApply" | "differs" | "filesChanged" | "clusterChanged" | "unknown";
 
 export interface FieldParams extends ReviewFocus {
   readonly uri: string;

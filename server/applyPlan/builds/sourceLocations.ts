@@ -237,18 +237,24 @@ export function mapFindingToSource(
   };
 }
 
-/** Finds the chart value on a line of a contested text that the live text lacks. */
+/**
+ * Finds the chart value that the live text lacks, or whose line it lacks. In a text of one line, `source` is the last
+ * value, and keeps the finding unless the live text ends as it does.
+ */
 function findContestedValueInText({ build, source, snapshot, finding }: TracedFinding): FieldSource | undefined {
   if (source.valuesInText === undefined || snapshot === undefined || finding.contested === undefined) return undefined;
   const [sent, live] = [snapshot.object.value, getUpToDateLiveObject(snapshot.live)].map((object) =>
     valueAtPath(object, finding.path, snapshot.kind.type),
   );
-  if (typeof sent !== "string" || typeof live !== "string" || !sent.includes("\n")) return undefined;
+  if (typeof sent !== "string" || typeof live !== "string") return undefined;
+  const values = source.valuesInText.filter(({ file }) => !build.rendering.outside?.has(file));
+  if (!sent.includes("\n")) {
+    const hasSameEnd = source.around !== undefined && live.endsWith(sent.slice(source.around.before.length));
+    return hasSameEnd ? values.find(({ printed }) => !live.includes(printed)) : undefined;
+  }
   const sentLines = sent.split("\n");
   const liveLines = new Set(live.split("\n"));
-  return source.valuesInText.find(
-    ({ file, line }) => !liveLines.has(sentLines[line] ?? "") && !build.rendering.outside?.has(file),
-  );
+  return values.find(({ line }) => !liveLines.has(sentLines[line] ?? ""));
 }
 
 /** False for a source that stands for the whole object, or only declares where the field comes from. */

@@ -351,8 +351,8 @@ export interface FieldSource {
   readonly around: { readonly before: string; readonly after: string } | undefined;
   /** The template line or variable reference that emits the value, if the value is defined elsewhere. */
   readonly writtenBy?: Pick<FieldSource, "file" | "value" | "key">;
-  /** The chart values that the template prints into this text, each with the 0-based line of the text that has it. */
-  readonly valuesInText?: readonly (FieldSource & { readonly line: number })[];
+  /** The chart values that the template prints into this text, each as printed, and with its 0-based line there. */
+  readonly valuesInText?: readonly (FieldSource & { readonly printed: string; readonly line: number })[];
   /** The `--set` flags that fill this field or a part of it. */
   readonly flags?: readonly FlagSource[];
   /** Set instead of `writtenBy` if the template is in an archive, where no editor can show it. */

@@ -114,7 +114,11 @@ export function locateFieldSources(
       values
         .findValuesInText(tracedLine)
         .filter(({ locatedValue }) => locatedValue.value && lines[line]?.includes(String(locatedValue.value)))
-        .map((written) => ({ ...locator.locateValue({ written, around: undefined }, value, undefined), line }));
+        .map((written) => ({
+          ...locator.locateValue({ written, around: undefined }, value, undefined),
+          printed: String(written.locatedValue.value),
+          line,
+        }));
     return valueTracedValues
       .flatMap((tracedValue) => String(tracedValue).split("\n").flatMap(locateInLine))
       .filter(({ isDeclaration }) => !isDeclaration);

@@ -387,17 +387,17 @@ test("a pending release fails the upgrade in the editor too", async () => {
   session.dispose();
 });
 
-test("a value that ends up inside a text has a hover, and the finding if its line is contested", async () => {
+/** Opens the values of a ConfigMap whose key `ini` prints `mode` and `url`, and was edited in the cluster. */
+function openContestedText(printData: (mode: string, url: string) => string, liveMode: string, liveUrl: string) {
   vi.stubEnv("PATH", pathWithHelm());
   const text = '{"mode": "prod",\n"url": "one.example.com"}\n';
   const head = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: store\n";
-  const printData = (mode: string, url: string): string => `data:\n  ini: |\n    mode = ${mode}\n    url = ${url}\n`;
   const liveText = `${head}  namespace: shop
   labels: { app.kubernetes.io/managed-by: Helm }
   annotations: { meta.helm.sh/release-name: store, meta.helm.sh/release-namespace: shop }
   managedFields:
     - { manager: kubectl-edit, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: { "f:data": { "f:ini": {} } } }
-${printData("prod", "two.example.com")}`;
+${printData(liveMode, liveUrl)}`;
   const files = {
     [web]: head + printData("{{ .Values.mode }}", "{{ .Values.url }}"),
     [environment]: text,
@@ -405,9 +405,24 @@ ${printData("prod", "two.example.com")}`;
   };
   const it = startSession({ ...repository, ...files }, { settings });
   it.open(environment, text);
+  return { it, text };
+}
+
+test("a value that ends up inside a text has a hover, and the finding if its line is contested", async () => {
+  const printData = (mode: string, url: string): string => `data:\n  ini: |\n    mode = ${mode}\n    url = ${url}\n`;
+  const { it, text } = openContestedText(printData, "prod", "two.example.com");
   expect(await listMessages(it, environment, text)).toEqual([
     expect.stringMatching(/^"url": Upgrade will fail: kubectl edit owns ini/),
   ]);
   for (const key of ["mode", "url"])
     expect((await it.session.hoverAt(environment, text.indexOf(key)))?.markdown).toContain("live/shop.yaml");
+});
+
+test.each([
+  ["the first", "debug", "one.example.com", "mode"],
+  ["the last", "prod", "two.example.com", "url"],
+  ["each", "debug", "two.example.com", "url"],
+])("if %s of two values in a line differs, the finding is at one that does", async (_, liveMode, liveUrl, key) => {
+  const { it, text } = openContestedText((mode, url) => `data:\n  ini: ${mode};${url}\n`, liveMode, liveUrl);
+  expect(await listMessages(it, environment, text)).toEqual([expect.stringContaining(`"${key}": Upgrade will fail`)]);
 });
