@@ -75,7 +75,7 @@ const mayImport: Record<string, readonly string[]> = {
   "server/applyPlan/": [...foundation, "server/checks/", "server/desiredState/"],
   "server/repositoryPlan/": [...foundation, "server/checks/", "server/desiredState/", "server/applyPlan/"],
   "server/editor/": [...belowFrontEnds, "vscode-languageserver", "vscode-languageserver-textdocument", "unbash"],
-  "server/cli/": [...belowFrontEnds, "@clack/core", "diff", "string-width"],
+  "server/cli/": [...belowFrontEnds, "@clack/core", "diff", "fast-string-width"],
   "client/": [
     "shared/changeBase.ts",
     "shared/gitSafety.ts",

@@ -1,4 +1,4 @@
-import stringWidth from "string-width";
+import stringWidth from "fast-string-width";
 import { replaceUnsafeCharacters } from "../../../shared/util/text.ts";
 import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
@@ -29,8 +29,7 @@ export function printSafeJson(value: unknown): string {
 
 /** How many columns of a terminal a printable text takes. */
 export function countColumns(text: string): number {
-  // Our own signs are one column wide. Without them most texts are ASCII, which spares the library 30 ms of set-up.
-  return stringWidth(text.replace(/[→✗±·…]/g, "?"));
+  return stringWidth(text);
 }
 
 export function shouldUseColor(
