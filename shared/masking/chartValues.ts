@@ -106,7 +106,9 @@ function findInLines(text: string, areAllValues: boolean, isSetting: (value: str
     const isAction = line.text.startsWith("{{", line.indentation);
     const isInBlock = blockStart !== undefined && (isAction || line.indentation + Number(line.isItem) > blockStart);
     const key = areAllValues || isInBlock ? undefined : valuesStartPattern.exec(line.text);
-    if (key !== undefined) blockStart = key === null ? undefined : line.contentStart;
+    // A comment may quote a value, but neither starts nor ends a block.
+    const isComment = line.text.startsWith("#", line.indentation);
+    if (key !== undefined && !isComment) blockStart = key === null ? undefined : line.contentStart;
     if (key === null) return [];
     const start = key === undefined ? line.valueStart : key.index + key[0].length;
     const value = unquote(line.text.slice(start).trim());

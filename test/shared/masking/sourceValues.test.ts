@@ -57,6 +57,8 @@ test.each([
   "secretGenerator:\n- name: db\n  literals:\n  - «word=open»\nnamespace: shop\n",
   "patches:\n- target: {kind: Secret}\n  patch: |\n    - op: add\n      path: /data/a\n      value: «b3Blbg==»\n",
   "patches:\n- patch: |\n    kind: HelmRelease\n    spec:\n      values:\n        conn: «abc»\n      interval: 5m\n",
+  "patches:\n- patch: |\n    # Was another value: «abc»\n    - op: replace\n      path: /spec/a\n      value: «def»\n",
+  "patches:\n- patch: |\n    spec:\n      values:\n    # a remark\n        conn: «abc»\n      interval: 5m\n",
   "helmCharts:\n- name: shop\n  valuesInline:\n    conn: «abc»\n    replicas: 3\n",
   "resources:\n- https://«PLANTED»@a.test/x@v1\n- https://u:«PL@NTED»@a.test\n- oci://a.test/x@sha256:0\n",
 ])("in a kustomization, %j", (marked) => checkRedaction("/a/kustomization.yaml", marked));
