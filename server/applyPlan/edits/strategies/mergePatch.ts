@@ -148,7 +148,12 @@ function mergeItems(
 
 /** Whether the same items of an object's list mean something else in another order. */
 export function dependsOnOrder(object: Value, listName: string, items: ValueList, reordered: ValueList): boolean {
-  if (listName === "initContainers" || stringAt(object, "kind") === "MutatingWebhookConfiguration") return true;
+  // Containers start in their order, and the first is the default of `kubectl logs` and `kubectl exec`.
+  if (
+    ["containers", "initContainers"].includes(listName) ||
+    stringAt(object, "kind") === "MutatingWebhookConfiguration"
+  )
+    return true;
   // A variable such as $(DB_HOST) is expanded only if its item comes earlier.
   const listExpansions = (list: ValueList): readonly string[] =>
     list.flatMap((item, index) =>

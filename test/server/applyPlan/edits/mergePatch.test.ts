@@ -35,6 +35,7 @@ test.each([
     toEnv("A"),
     { env: [...toEnv("A").env, { name: "B", value: "$(A)" }] },
   ],
+  ["a later container", "v1", { containers: toEnv("A").env }, { containers: toEnv("A", "B").env }],
   ["a later init container", "v1", { initContainers: toEnv("A").env }, { initContainers: toEnv("A", "B").env }],
   [
     "ports of which only some have a protocol",
