@@ -225,3 +225,26 @@ test("a word that no value feeds is patched, although values print the keys besi
   const { stdout, stderr } = await run("resolve --choose mode=take-theirs");
   expect(stdout, stderr).toMatch(/^\+.*fast/m);
 });
+
+test("Remove keeps a value that no edit can, so it prints no command to restore it", async () => {
+  const template = `apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: web
+spec:
+  {{- with .Values.minAvailable }}
+  minAvailable: {{ . }}
+  {{- end }}
+  selector: {matchLabels: {app: web}}
+`;
+  const { kubectl, run } = await installProject({
+    chart: { "values.yaml": "minAvailable: 1\n", "templates/budget.yaml": template },
+    isPacked: false,
+  });
+  await kubectl('patch pdb/web -p {"spec":{"minAvailable":0}}');
+  const restoration = "If you want the live minAvailable back";
+  expect((await run("resolve --choose minAvailable=keep-mine")).stdout).toContain(restoration);
+  const { stdout } = await run("resolve --choose minAvailable=remove");
+  expect(stdout).toContain("minAvailable: Remove");
+  expect(stdout).not.toContain(restoration);
+});

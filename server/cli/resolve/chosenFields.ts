@@ -25,11 +25,11 @@ export function describeChosenFields(
     const { finding, dispute } = field;
     const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
     if (resolution === undefined) return [];
-    const { intent, pinsValue, sharedFileCaveat = [] } = resolution;
+    const { intent, pinsValue, liveOutcome, sharedFileCaveat = [] } = resolution;
     const caveats = [pinsValue ? pinningRemark : [], sharedFileCaveat, describeCaveats(resolution)].flat();
     const caveatLines = [
       ...caveats.map((caveat) => sanitizeLine(indent + caveat)),
-      ...describeRestoration(field, indent),
+      ...(liveOutcome.kind === "stays" ? [] : describeRestoration(field, indent)),
     ];
     const objectName = formatObjectKey(finding.object);
     const label = labelChoice(resolution) + mentionNewCluster(resolution);
