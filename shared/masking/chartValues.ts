@@ -101,14 +101,16 @@ export function findPossibleSecretValues(
 
 /** Finds the values in a text of unknown syntax: all of them, or else those below a key of values. */
 function findInLines(text: string, areAllValues: boolean, isSetting: (value: string) => boolean): readonly Range[] {
-  let blockStart: number | undefined;
+  // The block that a comment starts holds only comments, and a comment ends no other block.
+  const blockStarts: Record<"code" | "comment", number | undefined> = { code: undefined, comment: undefined };
   return readTextLines(text).flatMap((line) => {
     const isAction = line.text.startsWith("{{", line.indentation);
-    const isInBlock = blockStart !== undefined && (isAction || line.indentation + Number(line.isItem) > blockStart);
+    const kind = line.text.startsWith("#", line.indentation) ? "comment" : "code";
+    const isInBlock = [blockStarts.code, blockStarts[kind]].some(
+      (blockStart) => blockStart !== undefined && (isAction || line.indentation + Number(line.isItem) > blockStart),
+    );
     const key = areAllValues || isInBlock ? undefined : valuesStartPattern.exec(line.text);
-    // A comment may quote a value, but neither starts nor ends a block.
-    const isComment = line.text.startsWith("#", line.indentation);
-    if (key !== undefined && !isComment) blockStart = key === null ? undefined : line.contentStart;
+    if (key !== undefined) blockStarts[kind] = key === null ? undefined : line.contentStart;
     if (key === null) return [];
     const start = key === undefined ? line.valueStart : key.index + key[0].length;
     const value = unquote(line.text.slice(start).trim());

@@ -68,6 +68,9 @@ test.each([
   '{{- $conn := «"abc" }}»\nkind: Secret\nstringData:\n  a: {{ $conn }}\n',
 ])("in a template, %j", (marked) => checkRedaction("/chart/templates/a.yaml", marked));
 
+test("values that are commented out in a helmfile's template stay hidden", () =>
+  checkRedaction("/a/helmfile.yaml.gotmpl", "releases:\n{{- if .A }}\n# values:\n  «# - conn: abc»\n{{- end }}\n"));
+
 test("an edit shows the value that it writes, and not its neighbour", () => {
   const before = "web: {conn: abc, size: 3}\n";
   expect(redact("values.yaml", before.replace("3", "9"), before)).toBe("web: {conn: •••, size: 9}\n");
